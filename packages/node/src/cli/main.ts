@@ -67,8 +67,6 @@ Examples:
   npx quorate serve --config-file a.yaml`,
   )
   .action(async (_options, command: Command) => {
-    // First, since most of what the other modules create stays in memory.
-    (await import("../memory.ts")).tuneCollector();
     // The last one is for the end: by then an update may have replaced the files.
     const [{ serveCommand }] = await Promise.all([import("./serve-command.ts"), import("../failures.ts")]);
     finish(await serveCommand(serveWords(command), announceServing));

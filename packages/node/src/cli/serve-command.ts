@@ -6,7 +6,7 @@ import type { NodeOptions } from "../config/options.ts";
 import { ConfigError } from "../config/problems.ts";
 import { addressOf, urlOf } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
-import { letNewSpaceGrow } from "../memory.ts";
+import { letNewSpaceGrow, tuneCollector } from "../memory.ts";
 import { startNode } from "../node.ts";
 import type { RunningNode } from "../node.ts";
 import { protocolNames } from "../protocols/load.ts";
@@ -27,8 +27,10 @@ import { endOf } from "../failures.ts";
 import type { ServeWords } from "./serve-flags.ts";
 import { exitAtOnce, stopRequests } from "./signals.ts";
 
-/** Runs a member to its end, after `tuneCollector`. Calls `onServing` when it serves clients. */
+/** Runs a member to its end. Calls `onServing` when it serves clients. */
 export async function serveCommand(words: ServeWords, onServing: () => void): Promise<ExitCode> {
+  // Not before the modules are loaded: once a setting of V8 has changed, Node can't use the compiled form of its own modules.
+  tuneCollector();
   const { options, warnings } = optionsOf(words);
   const log = logOf(options);
   for (const warning of warnings) log.warn({}, warning);

@@ -45,6 +45,15 @@ test("a member without others keeps only the commands after the last saved state
   ]);
 });
 
+test("a member without others cuts its log at each saved state, however few commands that has", () => {
+  const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: Infinity });
+  compaction.onApplied("", 0);
+  compaction.onSaved(compaction.mark({ applied: 1, chunks: [] }));
+  expect(compaction.next(Infinity, false)).toBeNull();
+  expect(compaction.next(Infinity, true)).toEqual({ applied: 1, chunks: [] });
+  expect(compaction.next(Infinity, true)).toBeNull();
+});
+
 test("commands replaced by another member's snapshot no longer count", () => {
   const compaction = new Compaction({ commands: 100, bytes: Infinity, kept: 0.2, changedBytes: Infinity });
   expect(cuts(compaction, 119)).toEqual([]);
@@ -103,10 +112,33 @@ describe("the state is saved", () => {
   test("also after a time without commands, but only once", () => {
     const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: 1_000_000_000 });
     for (let applied = 1; applied <= 600; applied++) compaction.onApplied("", 1_000);
-    expect(compaction.isDue(3_900, 0)).toBe(false);
-    expect(compaction.isDue(4_000, 0)).toBe(true);
+    expect(compaction.isDue(3_900, 1_000_000)).toBe(false);
+    expect(compaction.isDue(4_000, 1_000_000)).toBe(true);
     compaction.onSaved(compaction.mark({ applied: 600, chunks: [] }));
     expect(compaction.isDue(9_000, 0)).toBe(false);
+  });
+
+  /** The times of the saves in the first three seconds, with a command after each `everyMs`. */
+  function savedAt({ everyMs = 2, tookMs = 0, changedBytes = 0 }) {
+    const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: 1_000_000_000 });
+    const times = [];
+    for (let now = 0; now < 3_000; now += everyMs) {
+      compaction.onApplied("", now);
+      if (!compaction.isDue(now, changedBytes)) continue;
+      times.push(now);
+      compaction.onSaved(compaction.mark({ applied: now, chunks: [] }), tookMs);
+    }
+    return times;
+  }
+
+  test("twice a second with a light load", () => {
+    expect(savedAt({})).toEqual([500, 1_002, 1_504, 2_006, 2_508]);
+  });
+
+  test("less often if there are few changes, if a save takes long, or if each change makes much to write", () => {
+    expect(savedAt({ everyMs: 10 })).toEqual([990, 1_990, 2_990]);
+    expect(savedAt({ tookMs: 100 })).toEqual([500, 2_502]);
+    expect(savedAt({ changedBytes: 300_000 })).toEqual([1_998]);
   });
 });
 

@@ -40,6 +40,11 @@ const CHANGES_MIN = 5_000;
  * Changed pages are saved if they have at most this many bytes for each change: that takes little of the time for applying them.
  */
 const BYTES_PER_CHANGE = 300;
+/** With a light load, fewer changes are saved once the first of them is this old. */
+const PERIOD_MS = 500;
+const PERIOD_CHANGES_MIN = 100;
+/** The period is at least so many times as long as the last save took, since a large state or a slow disk makes each one costly. */
+const PERIOD_TIMES = 20;
 /** After this time without commands, the state is saved for the next start. */
 const IDLE_MS = 3_000;
 const IDLE_CHANGES_MIN = 500;
@@ -53,6 +58,9 @@ export class Compaction {
   /** Saved states at which the log can be cut, the oldest first. */
   #marks: Mark[] = [];
   #appliedAt = 0;
+  /** When the first command after the last `mark` was applied. */
+  #firstAppliedAt: number | null = null;
+  #periodMs = PERIOD_MS;
 
   constructor(limits: CompactionLimits) {
     this.#limits = limits;
@@ -68,6 +76,7 @@ export class Compaction {
     const { commands, bytes, changes } = this.#applied;
     this.#applied = { commands: commands + 1, bytes: bytes + sizeOf(command), changes: changes + changed };
     this.#appliedAt = now;
+    this.#firstAppliedAt ??= now;
   }
 
   /** Called when so many versions that a compaction had hidden were removed. */
@@ -82,16 +91,20 @@ export class Compaction {
     if (commands === 0) return false;
     if (changedBytes >= changedMax || commands >= commandsMax || bytes >= bytesMax * kept) return true;
     if (now - this.#appliedAt >= IDLE_MS && changes >= IDLE_CHANGES_MIN) return true;
-    return changes >= Math.min(CHANGES_MIN, commandsMax * kept) && changedBytes <= changes * BYTES_PER_CHANGE;
+    if (changedBytes > changes * BYTES_PER_CHANGE) return false;
+    if (changes >= Math.min(CHANGES_MIN, commandsMax * kept)) return true;
+    return changes >= PERIOD_CHANGES_MIN && now - (this.#firstAppliedAt ?? now) >= this.#periodMs;
   }
 
   /** The data to keep about a state that is being saved. */
   mark(checkpoint: Checkpoint): Mark {
+    this.#firstAppliedAt = null;
     return { checkpoint, ...this.#applied };
   }
 
   /** While the state was being saved, the log may have been cut, or another member's snapshot may have replaced it. */
-  onSaved(mark: Mark): void {
+  onSaved(mark: Mark, tookMs = 0): void {
+    this.#periodMs = Math.max(PERIOD_MS, tookMs * PERIOD_TIMES);
     if (mark.commands <= this.#cut.commands) return;
     this.#saved = countOf(mark);
     this.#marks.push(mark);
@@ -113,8 +126,7 @@ export class Compaction {
     const latest = this.#marks.findLastIndex(isOld);
     if (latest > 0) this.#marks = this.#marks.slice(latest);
     const log = this.#since(this.#cut);
-    const share = kept + (isAlone ? 0 : 1);
-    if (log.commands < commands * share && log.bytes < bytes * share) return null;
+    if (!isAlone && log.commands < commands * (1 + kept) && log.bytes < bytes * (1 + kept)) return null;
     const [chosen] = this.#marks;
     if (chosen === undefined || !isOld(chosen)) return null;
     const isLong = log.commands >= commands * HELD_TIMES.commands || log.bytes >= bytes * HELD_TIMES.bytes;

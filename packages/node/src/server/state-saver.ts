@@ -122,7 +122,8 @@ export class StateSaver {
   /** Saves the present state, if it is time. */
   saveIfDue(present: () => Checkpoint): void {
     const { storage, clock, onFailure } = this.#options;
-    if (this.#isSaving || !this.#compaction.isDue(clock.now(), storage.changedBytes)) return;
+    const begun = clock.now();
+    if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes)) return;
     this.#isSaving = true;
     const checkpoint = present();
     const mark = this.#compaction.mark(checkpoint);
@@ -132,7 +133,7 @@ export class StateSaver {
     storage.save(checkpoint).then(() => {
       this.#isSaving = false;
       this.#savedAt = clock.now();
-      this.#compaction.onSaved(mark);
+      this.#compaction.onSaved(mark, this.#savedAt - begun);
     }, onFailure);
   }
 

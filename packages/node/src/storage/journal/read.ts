@@ -28,8 +28,8 @@ export function readJournals(directory: string, number: number): Journals {
     const found = `journal ${number} has no end mark, but journal ${number + 1} has data`;
     throw corrupt(directory, `${found}: one of the journals or the database was restored from a copy`);
   }
-  const operations = [...latest.values()].map(({ entry, at }) => operationAt(entry, at));
-  operations.sort((a, b) => Buffer.compare(a.key, b.key));
+  // A key has one character for each byte, so it sorts as the bytes do.
+  const operations = [...latest].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, { entry, at }]) => operationAt(entry, at));
   if (first.isContinued) return { number, next: number + 2, operations };
   return { number, next: first.isTouched ? number + 1 : number, operations };
 }
