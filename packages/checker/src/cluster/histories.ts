@@ -3,7 +3,7 @@
 import type { Signature } from "@quorate/core";
 import { IdMap } from "../engine/id-map.ts";
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
-import { EMPTY_TUPLE, Tuples } from "../engine/reads.ts";
+import { EMPTY_TUPLE, Tuples } from "../engine/tuples.ts";
 import { RowMap } from "../engine/row-map.ts";
 import { grown, Table } from "../engine/table.ts";
 import { stepsOf } from "../observers/observer-of.ts";

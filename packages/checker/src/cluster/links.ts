@@ -8,6 +8,9 @@ import type { Hasher } from "../values/hash.ts";
 import type { Envelope } from "./cluster.ts";
 import type { Outcomes } from "./outcomes.ts";
 
+/** The id of the empty queue. */
+const EMPTY = 0;
+
 /** All links of a cluster, one from each node to each node including itself, by sender and then by receiver. */
 export class Links {
   readonly #links: readonly Link[];
@@ -40,7 +43,7 @@ export class Links {
 
   /** The next message, or ABSENT if the queue is empty. */
   head(link: number, queue: number): number {
-    return this.#link(link).head(queue);
+    return queue === EMPTY ? ABSENT : this.#link(link).head(queue);
   }
 
   /** The queue without its head. */
@@ -53,7 +56,7 @@ export class Links {
   }
 }
 
-/** The queue of one link. The empty queue has id 0. */
+/** The queue of one link. */
 class Link {
   readonly table: Table<readonly Envelope<Signature>[]>;
   readonly #envelopes: Table<Envelope<Signature>>;
@@ -78,9 +81,7 @@ class Link {
   head(queue: number): number {
     const known = this.#heads.get(queue);
     if (known !== ABSENT) return known;
-    const first = this.table.value(queue)[0];
-    if (first === undefined) return ABSENT;
-    const head = this.#envelopes.intern(first);
+    const head = this.#envelopes.intern(this.table.value(queue)[0] as Envelope<Signature>);
     this.#heads.set(queue, head);
     return head;
   }

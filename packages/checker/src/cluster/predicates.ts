@@ -1,7 +1,7 @@
 import type { Cursor } from "../engine/frontier.ts";
 import type { Predicates } from "../engine/predicates.ts";
 import { predicatesOf } from "../engine/predicates.ts";
-import { Tuples } from "../engine/reads.ts";
+import { Tuples } from "../engine/tuples.ts";
 import { Recorder } from "../engine/recorder.ts";
 import { abstractSystem } from "../model/system.ts";
 import { refinementsOf } from "../refinement/predicates.ts";

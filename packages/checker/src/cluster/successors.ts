@@ -149,8 +149,7 @@ export class SuccessorWriter {
         sleepers.wakeAll();
         return this.#writeSet(sink, outcome, place, lo, hi, action, detail);
       }
-      this.#writeLinks(this.#links, sink, outcome, place);
-      const links = this.#linksChange(this.#links, sink);
+      const links = this.#writeLinks(this.#links, sink, outcome, place);
       lo = (lo + links.lo) | 0;
       hi = (hi + links.hi) | 0;
       if (!this.isSuspect && sink.isKnown(lo, hi, action)) return true;
@@ -282,37 +281,34 @@ export class SuccessorWriter {
     return sink.emit(end - sink.at, lo, hi, this.sleepers.after, action, detail);
   }
 
-  #writeLinks(links: Links, sink: Sink, outcome: number, place: number): void {
+  /** Writes the queues that change, and returns their change of the fingerprint: the same object each time. */
+  #writeLinks(links: Links, sink: Sink, outcome: number, place: number): { readonly lo: number; readonly hi: number } {
+    const { words: next, at: to } = sink;
     const { linksAt } = this.#layout;
-    const next = sink.words;
-    const to = sink.at;
-    if (place !== NONE) next[to + place] = links.tail(place - linksAt, next[to + place] as number);
+    this.#change.lo = 0;
+    this.#change.hi = 0;
+    if (place !== NONE) {
+      const link = place - linksAt;
+      this.#replace(links.table(link), next, to + place, links.tail(link, next[to + place] as number));
+    }
     const { records, sends } = this.#outcomes;
     const sendsEnd = records[outcome * RECORD + SENDS_TO] as number;
     for (let sent = records[outcome * RECORD + SENDS_FROM] as number; sent < sendsEnd; sent++) {
       const envelope = sends[sent] as number;
       const link = links.linkOf(envelope);
       const slot = to + linksAt + link;
-      next[slot] = links.append(link, next[slot] as number, envelope);
+      this.#replace(links.table(link), next, slot, links.append(link, next[slot] as number, envelope));
     }
+    return this.#change;
   }
 
-  /** The links' change of the fingerprint. Returns the same object each time. */
-  #linksChange(links: Links, sink: Sink): { readonly lo: number; readonly hi: number } {
-    const { words, at } = this.#from;
-    const { linksAt, slots } = this.#layout;
+  /** Puts another queue into a word. */
+  #replace({ lo, hi }: Table<unknown>, words: Int32Array, at: number, queue: number): void {
+    const before = words[at] as number;
     const change = this.#change;
-    change.lo = 0;
-    change.hi = 0;
-    for (let slot = linksAt; slot < slots; slot++) {
-      const before = words[at + slot] as number;
-      const after = sink.words[sink.at + slot] as number;
-      if (before === after) continue;
-      const table = links.table(slot - linksAt);
-      change.lo = (change.lo + (table.lo[after] as number) - (table.lo[before] as number)) | 0;
-      change.hi = (change.hi + (table.hi[after] as number) - (table.hi[before] as number)) | 0;
-    }
-    return change;
+    change.lo = (change.lo + (lo[queue] as number) - (lo[before] as number)) | 0;
+    change.hi = (change.hi + (hi[queue] as number) - (hi[before] as number)) | 0;
+    words[at] = queue;
   }
 
   /** The histories of the state at `from`. */

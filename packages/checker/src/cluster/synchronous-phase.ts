@@ -1,12 +1,16 @@
 /** The transitions of a cluster that has become synchronous: messages arrive before timers fire, and shorter timers fire first. */
 
+import { IdMap } from "../engine/id-map.ts";
 import { NO_NOTES } from "../engine/notes.ts";
 import { ABSENT } from "../engine/pair-map.ts";
+import { EMPTY_TUPLE, Tuples } from "../engine/tuples.ts";
 import type { FingerprintedCursor, Sink } from "../engine/system.ts";
+import type { Table } from "../engine/table.ts";
 import type { ClusterActions } from "./actions.ts";
 import type { Clients } from "./clients.ts";
 import type { Forgeries } from "./forgeries.ts";
 import type { Links } from "./links.ts";
+import type { Local } from "./local.ts";
 import type { NodeOptions } from "./options.ts";
 import { IMPOSSIBLE, NOTHING_HAPPENS } from "./outcomes.ts";
 import type { Outcomes } from "./outcomes.ts";
@@ -28,8 +32,25 @@ interface Parts {
   readonly forgeries: Forgeries;
 }
 
+/** A timer that may fire next, and the conditions at that moment. */
+interface Timeout {
+  readonly moment: number;
+  readonly node: number;
+  readonly happening: number;
+  readonly action: number;
+  readonly detail: number;
+}
+
 export class SynchronousPhase {
   readonly #parts: Parts;
+  /** By conditions. */
+  readonly #timeouts: (readonly Timeout[] | undefined)[] = [];
+  /** The conditions at the beginning depend on those before, and on the running timers: by these, as a tuple. */
+  readonly #beginnings = new IdMap();
+  readonly #tuples = new Tuples();
+  /** By node and local state, see `Outcomes.rowOf`: its running timers, as one number. */
+  readonly #running = new IdMap();
+  readonly #timerLists = new Map<string, number>();
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -42,16 +63,48 @@ export class SynchronousPhase {
 
   /** Emits the transition by which it begins. */
   begin(sink: Sink, conditions: number): void {
-    const { from, outcomes, writer, actions, clocks } = this.#parts;
-    const nodes = outcomes.locals.map((table, node) => {
-      const name = table.place.slice("node ".length);
-      return [name, table.value(from.words[from.at + node] as number)] as const;
-    });
-    if (clocks.since === "recovery" && nodes.some(([, { status }]) => status === "down")) return;
-    const next = clocks.begin(conditions, nodes);
+    const { writer, actions, clocks } = this.#parts;
+    if (clocks.since === "recovery" && this.#isAnyDown()) return;
+    const next = this.#beginning(conditions);
     // If it begins at the start, this transition never happens, and the report should not list it.
     const action = clocks.since === "start" ? ABSENT : actions.named("synchronise");
     writer.emit(sink, NONE, 0, NOTHING_HAPPENS, NONE, next, NONE, 0, action, 0);
+  }
+
+  #isAnyDown(): boolean {
+    for (let node = 0; node < this.#parts.outcomes.nodes; node++) if (this.#local(node).status === "down") return true;
+    return false;
+  }
+
+  /** The conditions with which it would begin now. */
+  #beginning(conditions: number): number {
+    const { outcomes, clocks } = this.#parts;
+    let tuple = this.#tuples.extend(EMPTY_TUPLE, conditions);
+    for (let node = 0; node < outcomes.nodes; node++) tuple = this.#tuples.extend(tuple, this.#timersOf(node));
+    const known = this.#beginnings.get(tuple);
+    if (known !== ABSENT) return known;
+    const nodes = outcomes.locals.map(({ place }, node) => [place.slice("node ".length), this.#local(node)] as const);
+    const next = clocks.begin(conditions, nodes);
+    this.#beginnings.set(tuple, next);
+    return next;
+  }
+
+  #timersOf(node: number): number {
+    const { from, outcomes } = this.#parts;
+    const row = outcomes.rowOf(node, from.words[from.at + node] as number);
+    const known = this.#running.get(row);
+    if (known !== ABSENT) return known;
+    const local = this.#local(node);
+    const list = JSON.stringify(local.status === "up" ? local.timers : []);
+    const number = this.#timerLists.get(list) ?? this.#timerLists.size;
+    this.#timerLists.set(list, number);
+    this.#running.set(row, number);
+    return number;
+  }
+
+  #local(node: number): Local {
+    const { from, outcomes } = this.#parts;
+    return (outcomes.locals[node] as Table<Local>).value(from.words[from.at + node] as number);
   }
 
   successors(sink: Sink, conditions: number): void {
@@ -116,27 +169,34 @@ export class SynchronousPhase {
     for (let link = 0; link < links.count; link++) {
       if (links.head(link, words[at + layout.linksAt + link] as number) !== ABSENT) return true;
     }
-    return outcomes.locals.some((table, node) => {
-      const local = table.value(words[at + node] as number);
-      return local.status === "up" && local.behind !== null;
-    });
+    for (let node = 0; node < outcomes.nodes; node++) {
+      const local = this.#local(node);
+      if (local.status === "up" && local.behind !== null) return true;
+    }
+    return false;
   }
 
   /** Emits the timeouts that may come next. */
   timeouts(sink: Sink, conditions: number): void {
     if (this.#isBusy()) return;
-    const { from, outcomes, writer, actions, clocks } = this.#parts;
-    for (const moment of clocks.momentsOfTimers(conditions)) {
-      for (const { node: name, timer } of clocks.due(moment)) {
+    const { from, outcomes, writer, clocks } = this.#parts;
+    const timeouts = (this.#timeouts[conditions] ??= this.#timeoutsIn(conditions));
+    for (const { moment, node, happening, action, detail } of timeouts) {
+      const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
+      writer.emit(sink, node, ~happening, outcome, NONE, clocks.after(moment, outcome), NONE, 0, action, detail);
+    }
+  }
+
+  #timeoutsIn(conditions: number): readonly Timeout[] {
+    const { outcomes, actions, clocks } = this.#parts;
+    return clocks.momentsOfTimers(conditions).flatMap((moment) =>
+      clocks.due(moment).map(({ node: name, timer }): Timeout => {
         const node = outcomes.nodeIndex(name);
         const happening = outcomes.happenings.intern({ type: "timeout", timer });
-        const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
-        const next = clocks.after(moment, outcome);
         const action = actions.named(`timeout ${timer}`);
-        const detail = actions.detailOf(happening, node);
-        writer.emit(sink, node, ~happening, outcome, NONE, next, NONE, 0, action, detail);
-      }
-    }
+        return { moment, node, happening, action, detail: actions.detailOf(happening, node) };
+      }),
+    );
   }
 
   #requests(sink: Sink, moments: readonly number[]): void {

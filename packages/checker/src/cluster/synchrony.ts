@@ -1,7 +1,10 @@
 /** Partial synchrony: the time that is left on each running timer, once the cluster is synchronous. */
 
 import type { Signature } from "@quorate/core";
+import { IdMap } from "../engine/id-map.ts";
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
+import { Table } from "../engine/table.ts";
+import { Hasher } from "../values/hash.ts";
 import type { ConditionsTable, TimeLeft } from "./budgets.ts";
 import type { NodeEvent, Synchrony } from "./cluster.ts";
 import type { Local } from "./local.ts";
@@ -11,6 +14,13 @@ import type { Outcomes } from "./outcomes.ts";
 interface DueTimer {
   readonly node: string;
   readonly timer: string;
+}
+
+/** What an event does to the timers of its node: whether none keeps running, and then which are set or cleared, in order. */
+interface TimerChange {
+  readonly node: string;
+  readonly clearsAll: boolean;
+  readonly steps: readonly { readonly type: "setTimer" | "clearTimer"; readonly timer: string }[];
 }
 
 export class Clocks {
@@ -24,9 +34,12 @@ export class Clocks {
   readonly #phases: NonNullable<Synchrony<Signature>["phases"]>;
   readonly #conditions: ConditionsTable;
   readonly #outcomes: Outcomes;
-  /** (conditions, outcome) to the conditions after it. */
+  /** They are not part of states, so they have a hasher of their own. */
+  readonly #changes = new Table<TimerChange | null>("a change of timers", new Hasher(0, false));
+  readonly #changeByOutcome = new IdMap();
+  /** (conditions, change) to the conditions after it. */
   readonly #after = new PairMap();
-  /** By conditions, see `#momentsFrom`. */
+  /** By conditions, see `momentsOfTimers`. */
   readonly #moments: (readonly number[] | undefined)[] = [];
 
   constructor(
@@ -68,33 +81,29 @@ export class Clocks {
 
   /** The conditions after an outcome, which may set, clear or use up timers of its node. */
   after(conditions: number, outcome: number): number {
-    const known = this.#after.get(conditions, outcome);
+    const change = this.#changeOf(outcome);
+    const known = this.#after.get(conditions, change);
     if (known !== ABSENT) return known;
-    const event = this.#outcomes.events[outcome] ?? null;
-    const timeLeft = this.#timeLeft(conditions);
-    const next = event === null || timeLeft === null ? conditions : this.#withTimers(conditions, timeLeft, event);
-    this.#after.add(conditions, outcome, next);
+    const next = this.#changed(conditions, this.#changes.value(change));
+    this.#after.add(conditions, change, next);
     return next;
   }
 
   /** The conditions at each moment at which a timer may fire next. If all times are known, there is only one. */
   momentsOfTimers(conditions: number): readonly number[] {
-    return this.#phases === "equal"
-      ? [this.#later(conditions, this.#deadline(conditions))]
-      : this.#momentsFrom(conditions);
+    return (this.#moments[conditions] ??=
+      this.#phases === "equal" ? [this.#later(conditions, this.#deadline(conditions))] : this.#momentsFrom(conditions));
   }
 
   /** The same for what has no time of its own: requests, restarts and forged messages. */
   momentsOfOthers(conditions: number): readonly number[] {
-    return this.#phases === "equal" ? [conditions] : this.#momentsFrom(conditions);
+    return this.#phases === "equal" ? [conditions] : this.momentsOfTimers(conditions);
   }
 
   /** The conditions at each moment from now until the next timer has to fire. */
   #momentsFrom(conditions: number): readonly number[] {
-    return (this.#moments[conditions] ??= Array.from(
-      { length: this.#deadline(conditions) / this.#unit + 1 },
-      (_, step) => this.#later(conditions, step * this.#unit),
-    ));
+    const length = this.#deadline(conditions) / this.#unit + 1;
+    return Array.from({ length }, (_, step) => this.#later(conditions, step * this.#unit));
   }
 
   /** The timers that may fire at one of these moments. */
@@ -128,18 +137,25 @@ export class Clocks {
     return this.#conditions.table.value(conditions).timeLeft ?? null;
   }
 
-  #withTimers(conditions: number, timeLeft: TimeLeft, event: NodeEvent<Signature>): number {
-    const before = event.type === "start" || event.type === "crash" ? {} : (timeLeft[event.node] ?? {});
-    const fired = event.type === "input" && event.input.type === "timeout" ? event.input.timer : null;
-    const effects = event.type === "crash" ? [] : event.effects;
-    const timers = effects.reduce<TimeLeft[string]>(
-      (so, effect) => {
-        if (effect.type === "clearTimer") return without(so, effect.timer);
-        return effect.type === "setTimer" ? this.#set(so, effect.timer) : so;
-      },
-      fired === null ? before : without(before, fired),
+  /** The number of what an outcome does to the timers of its node. Thousands of outcomes do the same few things. */
+  #changeOf(outcome: number): number {
+    const known = this.#changeByOutcome.get(outcome);
+    if (known !== ABSENT) return known;
+    const event = this.#outcomes.events[outcome] ?? null;
+    const change = this.#changes.intern(event === null ? null : timerChangeOf(event));
+    this.#changeByOutcome.set(outcome, change);
+    return change;
+  }
+
+  #changed(conditions: number, change: TimerChange | null): number {
+    const timeLeft = this.#timeLeft(conditions);
+    if (change === null || timeLeft === null) return conditions;
+    const { node, clearsAll, steps } = change;
+    const timers = steps.reduce<TimeLeft[string]>(
+      (so, { type, timer }) => (type === "setTimer" ? this.#set(so, timer) : without(so, timer)),
+      clearsAll ? {} : (timeLeft[node] ?? {}),
     );
-    return this.#conditions.withTimeLeft(conditions, { ...timeLeft, [event.node]: timers });
+    return this.#conditions.withTimeLeft(conditions, { ...timeLeft, [node]: timers });
   }
 
   /** A timer without a length never fires. */
@@ -147,6 +163,15 @@ export class Clocks {
     const length = this.#lengths[timer];
     return length === undefined ? timers : { ...timers, [timer]: length };
   }
+}
+
+function timerChangeOf(event: NodeEvent<Signature>): TimerChange {
+  const { node } = event;
+  if (event.type === "crash") return { node, clearsAll: true, steps: [] };
+  const input = event.type === "input" ? event.input : null;
+  const fired = input?.type === "timeout" ? [{ type: "clearTimer", timer: input.timer } as const] : [];
+  const effects = event.effects.filter((effect) => effect.type === "setTimer" || effect.type === "clearTimer");
+  return { node, clearsAll: event.type === "start", steps: [...fired, ...effects] };
 }
 
 function without(timers: TimeLeft[string], timer: string): TimeLeft[string] {

@@ -3,7 +3,7 @@
 import type { Plain, Signature } from "@quorate/core";
 import { lateList, named, namedOnce } from "../engine/named.ts";
 import { ProjectionRead, SlotRead } from "../engine/reads.ts";
-import type { Tuples } from "../engine/reads.ts";
+import type { Tuples } from "../engine/tuples.ts";
 import type { Recorder } from "../engine/recorder.ts";
 import { isProjection } from "../projection.ts";
 import type { Hasher } from "../values/hash.ts";

@@ -4,12 +4,16 @@ import type { Read } from "./reads.ts";
 import type { Guide, Log } from "./recorder.ts";
 import { grown } from "./table.ts";
 
-/** The words of a node: what it reads, see `codeOf`, and the place, capacity and number of its edges. */
+/**
+ * The words of a node: what it reads, see `codeOf`; the place, capacity and number of its edges; and the parts of a state that it and
+ * the nodes above it read.
+ */
 const WHAT = 0;
 const FROM = 1;
 const CAPACITY = 2;
 const SIZE = 3;
-const NODE = 4;
+const PARTS = 4;
+const NODE = 5;
 /** The words of an edge: the key that the read returned, plus one, so that zero means empty; and where it leads. */
 const EDGE = 2;
 /** Every capacity is a power of two. Most nodes have one or two edges. */
@@ -31,7 +35,7 @@ const ROOT = 0;
  * result. All is in two typed arrays, since a search walks through it all the time, and waits for memory most.
  */
 export class ReadTree {
-  #nodes: Int32Array = Int32Array.of(NOTHING, 0, 0, 0);
+  #nodes: Int32Array = Int32Array.of(NOTHING, 0, 0, 0, 0);
   #edges: Int32Array = new Int32Array(64);
   #edgesEnd = 0;
   /** By node: its read. */
@@ -42,6 +46,8 @@ export class ReadTree {
   readonly #cursors: Cursor[] = [];
   /** The result of a function that reads nothing. */
   #only = ABSENT;
+  /** The parts of the state on which the last result of `find` depends. */
+  partsFound = 0;
 
   /** The number of the result in the current state, or ABSENT if no evaluation has read the same. */
   find(): number {
@@ -68,7 +74,10 @@ export class ReadTree {
         stored = edges[from + edge * EDGE] as number;
       }
       const next = edges[from + edge * EDGE + 1] as number;
-      if (next < 0) return ~next;
+      if (next < 0) {
+        this.partsFound = nodes[node * NODE + PARTS] as number;
+        return ~next;
+      }
       node = next;
     }
   }
@@ -99,8 +108,11 @@ export class ReadTree {
       return known;
     }
     let node = ROOT;
+    let parts = 0;
     for (const [index, { read, key }] of log.entries()) {
       this.#ask(node, read);
+      parts |= read.part;
+      this.#nodes[node * NODE + PARTS] = parts;
       const next = this.#next(node, key);
       const isLast = index === log.length - 1;
       if (next !== null && next < 0 !== isLast) throw new OrderError();

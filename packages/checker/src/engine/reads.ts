@@ -6,7 +6,9 @@
 import type { Cursor } from "./frontier.ts";
 import { IdMap } from "./id-map.ts";
 import { Restart } from "../values/purity.ts";
-import { ABSENT, PairMap } from "./pair-map.ts";
+import { ABSENT } from "./pair-map.ts";
+import { Selection } from "./selection.ts";
+import type { Tuples } from "./tuples.ts";
 
 /** A slot of the state that a cursor points at. */
 export interface SlotAt {
@@ -35,17 +37,7 @@ export function slotsOf(parts: number): readonly number[] {
   return Array.from({ length: SLOT_BITS }, (_, slot) => slot).filter((slot) => (parts & (1 << slot)) !== 0);
 }
 
-/** The parts in which two states may differ. The remainder is not compared and always counts as changed. */
-export function changedParts(before: Cursor, after: Cursor): number {
-  const { words, at } = before;
-  const { words: wordsAfter, at: atAfter } = after;
-  const slots = Math.min(before.length, after.length, SLOT_BITS);
-  let parts = REMAINDER;
-  for (let slot = 0; slot < slots; slot++) if (words[at + slot] !== wordsAfter[atAfter + slot]) parts |= 1 << slot;
-  return parts;
-}
-
-/** The same for these slots only. */
+/** The parts among these slots in which two states differ. */
 export function changedSlots(before: Cursor, after: Cursor, slots: readonly number[]): number {
   const { words, at } = before;
   const { words: wordsAfter, at: atAfter } = after;
@@ -59,7 +51,7 @@ export function changedSlots(before: Cursor, after: Cursor, slots: readonly numb
 
 /** One read of the state that a cursor points at. */
 export interface Read {
-  /** The part of the state that it depends on, see `changedParts`. */
+  /** The part of the state that it depends on, see `partOf`. */
   readonly part: number;
   /** The slot, if its id is the key. */
   readonly slot: SlotAt | null;
@@ -196,37 +188,23 @@ export class SelectionRead implements Read {
   readonly #list: string;
   readonly #cursor: Cursor;
   readonly #bagAt: number;
-  readonly #tuples: Tuples;
   readonly #satisfies: (element: number) => boolean;
-  /** By element: 1 if it satisfies the predicate, 0 if not. */
-  #known = new IdMap();
+  #known: Selection;
 
   constructor(list: string, cursor: Cursor, bagAt: number, tuples: Tuples, satisfies: (element: number) => boolean) {
     this.#list = list;
     this.#cursor = cursor;
     this.#bagAt = bagAt;
-    this.#tuples = tuples;
     this.#satisfies = satisfies;
+    this.#known = new Selection(tuples);
   }
 
   key(): number {
-    const { words, at, length } = this.#cursor;
-    let tuple = EMPTY_TUPLE;
-    for (let index = at + this.#bagAt; index < at + length; index++) {
-      const element = words[index] as number;
-      const known = this.#known.get(element);
-      if (known === ABSENT) return ABSENT;
-      if (known === 1) tuple = this.#tuples.extend(tuple, element);
-    }
-    return tuple;
+    return this.#known.sequenceIn(this.#cursor, this.#bagAt);
   }
 
   ask(): number {
-    const { words, at, length } = this.#cursor;
-    for (let index = at + this.#bagAt; index < at + length; index++) {
-      const element = words[index] as number;
-      if (this.#known.get(element) === ABSENT) this.#known.set(element, this.#satisfies(element) ? 1 : 0);
-    }
+    this.#known.learn(this.#cursor, this.#bagAt, this.#satisfies);
     return this.key();
   }
 
@@ -236,50 +214,5 @@ export class SelectionRead implements Read {
 
   asksAs(other: Read): boolean {
     return other instanceof SelectionRead && other.#cursor === this.#cursor && other.#list === this.#list;
-  }
-}
-
-export const EMPTY_TUPLE = 0;
-
-/** A large search asks for millions of sequences, most of them once. */
-const SORTED_MAX = 10_000;
-
-/** Interned sequences of ids: each is a shorter sequence and one more id. */
-export class Tuples {
-  readonly #longer = new PairMap();
-  readonly #shorter: number[] = [EMPTY_TUPLE];
-  readonly #last: number[] = [ABSENT];
-  /** By sequence: its ids as `sorted` returned them. */
-  readonly #sorted = new Map<number, readonly number[]>();
-
-  /** Their number, including the empty one. All ids are smaller. */
-  get size(): number {
-    return this.#shorter.length;
-  }
-
-  extend(tuple: number, id: number): number {
-    const known = this.#longer.get(tuple, id);
-    if (known !== ABSENT) return known;
-    const longer = this.#shorter.length;
-    this.#longer.add(tuple, id, longer);
-    this.#shorter.push(tuple);
-    this.#last.push(id);
-    return longer;
-  }
-
-  items(tuple: number): readonly number[] {
-    const items: number[] = [];
-    for (let at = tuple; at !== EMPTY_TUPLE; at = this.#shorter[at] as number) items.push(this.#last[at] as number);
-    return items.reverse();
-  }
-
-  /** The ids in another order. @param compare has to be the same order in all calls, since many sequences are asked for again */
-  sorted(tuple: number, compare: (a: number, b: number) => number): readonly number[] {
-    const known = this.#sorted.get(tuple);
-    if (known !== undefined) return known;
-    const sorted = [...this.items(tuple)].sort(compare);
-    if (this.#sorted.size >= SORTED_MAX) this.#sorted.clear();
-    this.#sorted.set(tuple, sorted);
-    return sorted;
   }
 }

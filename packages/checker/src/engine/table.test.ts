@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { randomPlain, reversedCopy } from "../testing/random-plain.ts";
 import { encode } from "../values/encode.ts";
 import { Hasher } from "../values/hash.ts";
-import { EMPTY_TUPLE, Tuples } from "./reads.ts";
+import { EMPTY_TUPLE, Tuples } from "./tuples.ts";
 import { Table } from "./table.ts";
 
 /** Gives every value one of two hashes. */

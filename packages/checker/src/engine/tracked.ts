@@ -49,6 +49,7 @@ export class Tracked<R, Kept = R> {
   readonly #numbers = new Map<Kept, number>();
   #readsWhole = false;
   #parts = 0;
+  #lastParts = 0;
   /** The number of results from the cache, and the number at which the function is called again to check one. */
   #remembered = 0;
   #lookAt = 1;
@@ -80,16 +81,23 @@ export class Tracked<R, Kept = R> {
   }
 
   /**
-   * The parts of a state that any evaluation so far has read, see `changedParts`. Two states that agree in all of these have
+   * The parts of a state that any evaluation so far has read, see `partOf`. Two states that agree in all of these have
    * the same result, since the same reads return the same values.
    */
   get parts(): number {
     return this.#parts;
   }
 
+  /** The parts that the last evaluation has read. A state that agrees with its state in these has the same result. */
+  get lastParts(): number {
+    return this.#lastParts;
+  }
+
   evaluate(): Kept {
-    const number = this.#tree.find();
+    const tree = this.#tree;
+    const number = tree.find();
     if (number === ABSENT) return this.#learn();
+    this.#lastParts = tree.partsFound;
     const result = this.#results[number] as Kept;
     if (++this.#remembered === this.#lookAt) this.#lookAgain(result);
     return result;
@@ -103,7 +111,9 @@ export class Tracked<R, Kept = R> {
     for (;;) {
       try {
         const first = this.#run(this.#remembers ? this.#tree.guide() : null, "kept");
-        for (const { read } of first.log) this.#parts |= read.part;
+        this.#lastParts = 0;
+        for (const { read } of first.log) this.#lastParts |= read.part;
+        this.#parts |= this.#lastParts;
         if (isTwice) this.#compare(first);
         if (isWatched && this.#recorder.isWorthWatching) this.#watch();
         const result = attempt(this.name, [], () => this.#keep(first.result));

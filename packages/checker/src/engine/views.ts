@@ -3,7 +3,7 @@
 import type { Cursor } from "./frontier.ts";
 import { lateList } from "./named.ts";
 import { isPlainPredicate } from "./plain-predicate.ts";
-import type { Tuples } from "./reads.ts";
+import type { Tuples } from "./tuples.ts";
 import { SelectionRead } from "./reads.ts";
 import type { Recorder } from "./recorder.ts";
 

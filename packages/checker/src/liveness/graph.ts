@@ -62,11 +62,11 @@ export class Graph {
   /** Adds the next state, with a mark for each property. */
   addState(marks: readonly Mark[]): void {
     this.first.push(this.targets.length);
-    for (const [index, list] of this.#marks.entries()) {
-      const own = marks.slice(index * PROPERTIES_A_WORD, (index + 1) * PROPERTIES_A_WORD);
-      list.push(own.reduce((word, mark, at) => word | (bitsOf(mark) << (2 * at)), 0));
-    }
-    for (const [property, mark] of marks.entries()) {
+    for (const list of this.#marks) list.push(0);
+    for (let property = 0; property < marks.length; property++) {
+      const mark = marks[property] as Mark;
+      const { words, length } = this.#marks[Math.floor(property / PROPERTIES_A_WORD)] as WordList;
+      words[length - 1] = (words[length - 1] as number) | (bitsOf(mark) << (2 * (property % PROPERTIES_A_WORD)));
       this.#met[property] = (this.#met[property] ?? 0) | bitsOf(mark);
       this.decided[property]?.push(mark.decided);
     }

@@ -99,7 +99,7 @@ export class RecordedSystem implements System {
     this.#transitions.begin(sink, false);
     if (start === undefined) this.#system.initial(this.#transitions);
     else {
-      sink.reserve(start.length);
+      this.#transitions.reserve(start.length);
       sink.words.set(start.words.subarray(start.at, start.at + start.length), sink.at);
       this.#transitions.emit(start.length, start.lo, start.hi, NO_NOTES, -1, 0);
     }

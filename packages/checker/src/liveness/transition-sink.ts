@@ -10,6 +10,9 @@ import type { TimerSink } from "./timer-sink.ts";
 export class TransitionSink implements Sink {
   /** No successor may be skipped: each transition counts, also one to a known state. */
   readonly passesOver = false;
+  /** Those of the search. They are fields, since they are read for each successor. */
+  words: Int32Array = new Int32Array(0);
+  at = 0;
   readonly #system: System;
   readonly #graph: Graph;
   readonly #timers: TimerSink;
@@ -28,18 +31,12 @@ export class TransitionSink implements Sink {
   begin(sink: Sink, records: boolean): void {
     this.#sink = sink;
     this.#records = records;
-  }
-
-  get words(): Int32Array {
-    return this.#search.words;
-  }
-
-  get at(): number {
-    return this.#search.at;
+    this.#follow();
   }
 
   reserve(length: number): void {
     this.#search.reserve(length);
+    this.#follow();
   }
 
   isKnown(): boolean {
@@ -53,6 +50,7 @@ export class TransitionSink implements Sink {
   emit(length: number, lo: number, hi: number, notes: Notes, action: number, detail: number): boolean {
     const isOffered = this.#isWithin === null || this.#isWithin(lo, hi);
     const isFound = isOffered && this.#search.emit(length, lo, hi, notes, action, detail);
+    this.#follow();
     // The search numbers a state when it finds it, so the graph must do so even if it does not need the transition.
     const target = isFound ? this.#graph.numbers.of(lo, hi) : OUTSIDE;
     if (action === ABSENT && !isFound) this.#graph.lacksBeginnings = true;
@@ -62,6 +60,12 @@ export class TransitionSink implements Sink {
     if (lo === from.lo && hi === from.hi) return isFound;
     this.#graph.addTransition(target, changes ? tasks.taskOf(action, detail) : NO_TASK, action, detail);
     return isFound;
+  }
+
+  #follow(): void {
+    const { words, at } = this.#search;
+    this.words = words;
+    this.at = at;
   }
 
   get #search(): Sink {

@@ -6,7 +6,7 @@ import type { Cursor } from "../engine/frontier.ts";
 import { NO_NOTES } from "../engine/notes.ts";
 import { predicatesOf } from "../engine/predicates.ts";
 import { named } from "../engine/named.ts";
-import { changedParts, Tuples } from "../engine/reads.ts";
+import { Tuples } from "../engine/tuples.ts";
 import { Recorder } from "../engine/recorder.ts";
 import type {
   ActionDescription,
@@ -30,6 +30,7 @@ import { deepFreeze } from "../values/freeze.ts";
 import { Hasher } from "../values/hash.ts";
 import { callTwice, givenAtOnce, internResult, show } from "../values/purity.ts";
 import { choicesOf } from "./choices.ts";
+import { ExpandedState } from "./expanded-state.ts";
 import { modelTasks } from "./fairness.ts";
 import { Layout } from "./layout.ts";
 import type { FullState, Model, ModelState, Variables } from "./model.ts";
@@ -43,9 +44,6 @@ interface Instance {
   readonly choice: { readonly [parameter: string]: Plain };
   readonly changes: Tracked<readonly PlainUpdate[], readonly Change[]>;
 }
-
-/** In place of a set of parts: all of them. */
-const ALL = -1;
 
 const NO_CHANGES: readonly Change[] = [];
 
@@ -74,9 +72,10 @@ export class ModelSystem implements System {
   /** The positions of the variables. */
   readonly layout: Layout;
   readonly #instances: readonly Instance[];
-  /** The slots of the last expanded state; none at first. */
-  readonly #expanded: Cursor;
-  /** By instance: the changes that it made there, and the parts that it has read so far. */
+  readonly #expanded: ExpandedState;
+  /** Whether all instances were evaluated in that state. An error may have stopped its expansion. */
+  #isExpanded = false;
+  /** By instance: the changes that it made there, and the parts that it read for them. */
   readonly #found: (readonly Change[])[] = [];
   readonly #parts: Int32Array;
 
@@ -85,7 +84,7 @@ export class ModelSystem implements System {
     this.#model = model;
     this.#hasher = hasher;
     this.layout = new Layout(model.variables, hasher);
-    this.#expanded = { words: new Int32Array(this.layout.slots), at: 0, length: 0 };
+    this.#expanded = new ExpandedState(this.layout.slots);
     const recorder = new Recorder(hasher);
     const tuples = new Tuples();
     const updates = new Updates(this.layout, recorder, this.from);
@@ -163,17 +162,18 @@ export class ModelSystem implements System {
   }
 
   successors(sink: Sink): void {
-    const changed = this.#changedSinceLast();
+    const changed = this.#expanded.replace(this.from);
+    const reuses = this.#isExpanded;
+    this.#isExpanded = false;
     const parts = this.#parts;
     for (let index = 0; index < parts.length; index++) {
-      // States that are expanded one after the other are similar, and most actions read little. So most results can be reused.
-      if (changed === ALL || ((parts[index] as number) & changed) !== 0) this.#evaluate(index);
+      if (!reuses || ((parts[index] as number) & changed) !== 0) this.#evaluate(index);
       const found = this.#found[index] as readonly Change[];
       if (found.length === 0) continue;
       const { action } = this.#instances[index] as Instance;
       for (let way = 0; way < found.length; way++) this.#apply(sink, found[way] as Change, action, index);
     }
-    this.#keepExpanded();
+    this.#isExpanded = true;
   }
 
   get instances(): number {
@@ -188,7 +188,7 @@ export class ModelSystem implements System {
   #evaluate(index: number): void {
     const { changes } = this.#instances[index] as Instance;
     this.#found[index] = changes.evaluate();
-    this.#parts[index] = changes.parts;
+    this.#parts[index] = changes.lastParts;
   }
 
   /** A model's actions use up no budgets, and it has no timers. */
@@ -200,25 +200,6 @@ export class ModelSystem implements System {
 
   timers(): TimerUse {
     return { budgets: null, lengths: null, set: [] };
-  }
-
-  /**
-   * The parts in which the state at `from` may differ from the last expanded one. Forgets that one until this one is fully
-   * expanded, since the sink may stop the expansion by an error.
-   */
-  #changedSinceLast(): number {
-    const last = this.#expanded;
-    const changed = last.length === 0 ? ALL : changedParts(last, this.from);
-    last.length = 0;
-    return changed;
-  }
-
-  #keepExpanded(): void {
-    const { slots } = this.layout;
-    const { words, at } = this.from;
-    const last = this.#expanded;
-    for (let slot = 0; slot < slots; slot++) last.words[slot] = words[at + slot] as number;
-    last.length = slots;
   }
 
   describeState(cursor: Cursor): StateDescription {

@@ -4,7 +4,7 @@ import type { Plain } from "@quorate/core";
 import { named } from "../engine/named.ts";
 import { ABSENT } from "../engine/pair-map.ts";
 import { MembershipRead, SlotRead } from "../engine/reads.ts";
-import type { Tuples } from "../engine/reads.ts";
+import type { Tuples } from "../engine/tuples.ts";
 import { bagList, perEvaluation } from "../engine/views.ts";
 import type { ViewContext } from "../engine/views.ts";
 import { copyOf } from "../values/copy.ts";

@@ -2,7 +2,7 @@ import { EverySuccessor } from "../engine/every-successor.ts";
 import { IdMap } from "../engine/id-map.ts";
 import type { Notes } from "../engine/notes.ts";
 import { ABSENT } from "../engine/pair-map.ts";
-import { EMPTY_TUPLE, Tuples } from "../engine/reads.ts";
+import { EMPTY_TUPLE, Tuples } from "../engine/tuples.ts";
 import type { Sink } from "../engine/system.ts";
 import type { KeptState } from "../trace/trace.ts";
 

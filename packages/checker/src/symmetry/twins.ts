@@ -40,7 +40,7 @@ export class Twins {
     return this.#twins;
   }
 
-  /** The parts of a state that have the content of these parts after any permutation, see `changedParts`. */
+  /** The parts of a state that have the content of these parts after any permutation, see `partOf`. */
   partsAfter(parts: number): number {
     return this.#slotAfter.reduce(
       (all, after, slot) => ((parts & partOf(slot)) === 0 ? all : after.reduce((so, one) => so | partOf(one), all)),
