@@ -36,7 +36,8 @@ export async function runSpec(
   { onProgress, signal, engine = ownEngine, engines = { cluster: engine, model: engine }, share }: Surroundings = {},
 ): Promise<RunResult> {
   const subject = buildSpec(title, spec, parameters);
-  const { run, SubjectError } = engines[subject.kind];
+  const isReduced = subject.kind === "cluster" && (limits.reduce ?? false) !== false;
+  const { run, SubjectError } = (isReduced ? engines.reduced : undefined) ?? engines[subject.kind];
   try {
     return await run(subject, limits, onProgress, signal, share);
   } catch (error) {

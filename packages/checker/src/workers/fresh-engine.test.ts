@@ -30,6 +30,7 @@ test("each large run gets an unused engine, and all others of a kind share one",
   const engines = [supply(null), supply(large), supply(large), supply(null)];
   expect(new Set(engines.flatMap(({ cluster, model: ofModels }) => [cluster, ofModels])).size).toBe(4);
   expect(engines[3]).toEqual(engines[0]);
+  expect(new Set(Object.values(supply(null))).size).toBe(3);
 });
 
 test("a fresh engine finds the same as any other", async () => {

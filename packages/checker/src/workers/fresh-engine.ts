@@ -21,7 +21,10 @@ import { moduleAt } from "./thread.ts";
 export type Engine = Pick<typeof runner, "run" | "SubjectError">;
 
 /** An engine for each kind of state space: V8 compiles faster code for an engine that has met one kind only. */
-export type Engines = Readonly<Record<(Cluster | Model)["kind"], Engine>>;
+export type Engines = Readonly<Record<(Cluster | Model)["kind"], Engine>> & {
+  /** For reduced searches of clusters, whose successors pass through more kinds of objects. By default the one for clusters. */
+  readonly reduced?: Engine;
+};
 
 const require = createRequire(import.meta.url);
 
@@ -57,7 +60,7 @@ export async function engineMaker(): Promise<() => Engine> {
 
 /** Gives each large run an unused engine. All others of a kind share one: V8 compiles it sooner that way. */
 export function engineSupply(make: () => Engine): (expect: Pick<Expectation, "generated"> | null) => Engines {
-  const common = { cluster: make(), model: make() };
+  const common = { cluster: make(), model: make(), reduced: make() };
   return (expect) => {
     if (!isWorthAnEngine(expect)) return common;
     const own = make();
