@@ -10,7 +10,7 @@ import type { TimerSink } from "./timer-sink.ts";
 export class TransitionSink implements Sink {
   /** No successor may be skipped: each transition counts, also one to a known state. */
   readonly passesOver = false;
-  /** Those of the search. They are fields, since they are read for each successor. */
+  /** Where the search takes its next successor. Getters would be slow, so `#follow` copies them after each call that may move it. */
   words: Int32Array = new Int32Array(0);
   at = 0;
   readonly #system: System;

@@ -45,13 +45,38 @@ test("a member without others keeps only the commands after the last saved state
   ]);
 });
 
-test("a member without others cuts its log at each saved state, however few commands that has", () => {
+/** Saves a state of so many chunks after each 100 commands. Returns the cuts as `cuts` does. */
+function cutsWithLightLoad(count: number, chunks: number, isAlone: boolean): readonly [number, number][] {
   const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: Infinity });
-  compaction.onApplied("", 0);
-  compaction.onSaved(compaction.mark({ applied: 1, chunks: [] }));
-  expect(compaction.next(Infinity, false)).toBeNull();
-  expect(compaction.next(Infinity, true)).toEqual({ applied: 1, chunks: [] });
-  expect(compaction.next(Infinity, true)).toBeNull();
+  const made: [number, number][] = [];
+  for (let applied = 1; applied <= count; applied++) {
+    compaction.onApplied("", 0);
+    if (applied % 100 === 0) compaction.onSaved(compaction.mark({ applied, chunks: Array(chunks).fill(null) }));
+    const chosen = compaction.next(Infinity, isAlone);
+    if (chosen !== null) made.push([applied, chosen.applied]);
+  }
+  return made;
+}
+
+test("a member without others cuts its log sooner if its state has few chunks", () => {
+  const at = (chunks: number) => cutsWithLightLoad(10_000, chunks, true).map(([applied]) => applied);
+  expect(at(10).slice(0, 3)).toEqual([100, 200, 300]);
+  expect(at(3_000)).toEqual([3_001, 6_001, 9_001]);
+  expect(at(50_000)).toEqual([5_000, 10_000]);
+});
+
+test("of the states that a light load saves, a member with others keeps one for each 5,000 commands", () => {
+  const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: Infinity });
+  for (let applied = 1; applied <= 109_900; applied++) {
+    compaction.onApplied("", 0);
+    if (applied % 100 === 0) compaction.onSaved(compaction.mark({ applied, chunks: [] }));
+  }
+  // That of 104,900 would be old enough, if it were kept.
+  expect(compaction.next()?.applied).toBe(100_000);
+  expect(cutsWithLightLoad(210_000, 0, false)).toEqual([
+    [105_000, 100_000],
+    [205_000, 200_000],
+  ]);
 });
 
 test("commands replaced by another member's snapshot no longer count", () => {

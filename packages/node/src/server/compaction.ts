@@ -92,7 +92,7 @@ export class Compaction {
     if (changedBytes >= changedMax || commands >= commandsMax || bytes >= bytesMax * kept) return true;
     if (now - this.#appliedAt >= IDLE_MS && changes >= IDLE_CHANGES_MIN) return true;
     if (changedBytes > changes * BYTES_PER_CHANGE) return false;
-    if (changes >= Math.min(CHANGES_MIN, commandsMax * kept)) return true;
+    if (changes >= this.#changesMin) return true;
     return changes >= PERIOD_CHANGES_MIN && now - (this.#firstAppliedAt ?? now) >= this.#periodMs;
   }
 
@@ -107,13 +107,17 @@ export class Compaction {
     this.#periodMs = Math.max(PERIOD_MS, tookMs * PERIOD_TIMES);
     if (mark.commands <= this.#cut.commands) return;
     this.#saved = countOf(mark);
+    // Each one keeps a list in memory and pages on the disk, so those of a light load replace each other.
+    const [before = this.#cut, last] = [this.#marks.at(-2), this.#marks.at(-1)];
+    if (last !== undefined && this.#areClose(before, last)) this.#marks.pop();
     this.#marks.push(mark);
   }
 
   /**
    * The saved state that should replace the beginning of the log now, or null. Some followers need the log after the index
    * `needed`: it stays until it is `HELD_TIMES` as long as usual. Without other members (`isAlone`) the log is only needed for
-   * the next start. Then it is cut at the last saved state, since it takes memory and time at that start.
+   * the next start. Then it is cut at the last saved state, since it takes memory and time at that start: sooner than usual if it
+   * has more commands than the state has chunks, which a cut has to list.
    */
   next(needed: number = Infinity, isAlone = false): Checkpoint | null {
     const { commands, bytes, kept } = this.#limits;
@@ -126,9 +130,11 @@ export class Compaction {
     const latest = this.#marks.findLastIndex(isOld);
     if (latest > 0) this.#marks = this.#marks.slice(latest);
     const log = this.#since(this.#cut);
-    if (!isAlone && log.commands < commands * (1 + kept) && log.bytes < bytes * (1 + kept)) return null;
     const [chosen] = this.#marks;
     if (chosen === undefined || !isOld(chosen)) return null;
+    const share = kept + (isAlone ? 0 : 1);
+    const isCheap = isAlone && log.commands > chosen.checkpoint.chunks.length;
+    if (!isCheap && log.commands < commands * share && log.bytes < bytes * share) return null;
     const isLong = log.commands >= commands * HELD_TIMES.commands || log.bytes >= bytes * HELD_TIMES.bytes;
     if (chosen.checkpoint.applied > needed && !isLong) return null;
     this.#cut = countOf(chosen);
@@ -141,6 +147,16 @@ export class Compaction {
     this.#cut = this.#applied;
     this.#saved = this.#applied;
     this.#marks = [];
+  }
+
+  /** After so many changes the state is saved, however little time has passed. */
+  get #changesMin(): number {
+    return Math.min(CHANGES_MIN, this.#limits.commands * this.#limits.kept);
+  }
+
+  #areClose(earlier: Count, later: Count): boolean {
+    const { bytes, kept } = this.#limits;
+    return later.changes - earlier.changes < this.#changesMin && later.bytes - earlier.bytes < bytes * kept;
   }
 
   #since({ commands, bytes, changes }: Count): Count {
