@@ -46,37 +46,23 @@ test("a member without others keeps only the commands after the last saved state
 });
 
 /** Saves a state of so many chunks after each 100 commands. Returns the cuts as `cuts` does. */
-function cutsWithLightLoad(count: number, chunks: number, isAlone: boolean): readonly [number, number][] {
+function cutsWithLightLoad(count: number, chunks: number): readonly [number, number][] {
   const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: Infinity });
   const made: [number, number][] = [];
   for (let applied = 1; applied <= count; applied++) {
     compaction.onApplied("", 0);
     if (applied % 100 === 0) compaction.onSaved(compaction.mark({ applied, chunks: Array(chunks).fill(null) }));
-    const chosen = compaction.next(Infinity, isAlone);
+    const chosen = compaction.next(Infinity, true);
     if (chosen !== null) made.push([applied, chosen.applied]);
   }
   return made;
 }
 
 test("a member without others cuts its log sooner if its state has few chunks", () => {
-  const at = (chunks: number) => cutsWithLightLoad(10_000, chunks, true).map(([applied]) => applied);
+  const at = (chunks: number) => cutsWithLightLoad(10_000, chunks).map(([applied]) => applied);
   expect(at(10).slice(0, 3)).toEqual([100, 200, 300]);
   expect(at(3_000)).toEqual([3_001, 6_001, 9_001]);
   expect(at(50_000)).toEqual([5_000, 10_000]);
-});
-
-test("of the states that a light load saves, a member with others keeps one for each 5,000 commands", () => {
-  const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: Infinity });
-  for (let applied = 1; applied <= 109_900; applied++) {
-    compaction.onApplied("", 0);
-    if (applied % 100 === 0) compaction.onSaved(compaction.mark({ applied, chunks: [] }));
-  }
-  // That of 104,900 would be old enough, if it were kept.
-  expect(compaction.next()?.applied).toBe(100_000);
-  expect(cutsWithLightLoad(210_000, 0, false)).toEqual([
-    [105_000, 100_000],
-    [205_000, 200_000],
-  ]);
 });
 
 test("commands replaced by another member's snapshot no longer count", () => {
@@ -144,20 +130,21 @@ describe("the state is saved", () => {
   });
 
   /** The times of the saves in the first three seconds, with a command after each `everyMs`. */
-  function savedAt({ everyMs = 2, tookMs = 0, changedBytes = 0 }) {
+  function savedAt({ everyMs = 2, tookMs = 0, changedBytes = 0, isAlone = true }) {
     const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: 1_000_000_000 });
     const times = [];
     for (let now = 0; now < 3_000; now += everyMs) {
       compaction.onApplied("", now);
-      if (!compaction.isDue(now, changedBytes)) continue;
+      if (!compaction.isDue(now, changedBytes, isAlone)) continue;
       times.push(now);
       compaction.onSaved(compaction.mark({ applied: now, chunks: [] }), tookMs);
     }
     return times;
   }
 
-  test("twice a second with a light load", () => {
+  test("twice a second with a light load, if there are no other members", () => {
     expect(savedAt({})).toEqual([500, 1_002, 1_504, 2_006, 2_508]);
+    expect(savedAt({ isAlone: false })).toEqual([]);
   });
 
   test("less often if there are few changes, if a save takes long, or if each change makes much to write", () => {

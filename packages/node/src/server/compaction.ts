@@ -40,7 +40,10 @@ const CHANGES_MIN = 5_000;
  * Changed pages are saved if they have at most this many bytes for each change: that takes little of the time for applying them.
  */
 const BYTES_PER_CHANGE = 300;
-/** With a light load, fewer changes are saved once the first of them is this old. */
+/**
+ * A member without others saves fewer changes once the first of them is this old, since its clients have to wait for its next start.
+ * In a larger cluster they need not, and the saves would only delay writes.
+ */
 const PERIOD_MS = 500;
 const PERIOD_CHANGES_MIN = 100;
 /** The period is at least so many times as long as the last save took, since a large state or a slow disk makes each one costly. */
@@ -85,15 +88,15 @@ export class Compaction {
   }
 
   /** Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. */
-  isDue(now: number, changedBytes: number): boolean {
+  isDue(now: number, changedBytes: number, isAlone = false): boolean {
     const { commands: commandsMax, bytes: bytesMax, kept, changedBytes: changedMax } = this.#limits;
     const { commands, bytes, changes } = this.#since(this.#saved);
     if (commands === 0) return false;
     if (changedBytes >= changedMax || commands >= commandsMax || bytes >= bytesMax * kept) return true;
     if (now - this.#appliedAt >= IDLE_MS && changes >= IDLE_CHANGES_MIN) return true;
     if (changedBytes > changes * BYTES_PER_CHANGE) return false;
-    if (changes >= this.#changesMin) return true;
-    return changes >= PERIOD_CHANGES_MIN && now - (this.#firstAppliedAt ?? now) >= this.#periodMs;
+    if (changes >= Math.min(CHANGES_MIN, commandsMax * kept)) return true;
+    return isAlone && changes >= PERIOD_CHANGES_MIN && now - (this.#firstAppliedAt ?? now) >= this.#periodMs;
   }
 
   /** The data to keep about a state that is being saved. */
@@ -107,9 +110,6 @@ export class Compaction {
     this.#periodMs = Math.max(PERIOD_MS, tookMs * PERIOD_TIMES);
     if (mark.commands <= this.#cut.commands) return;
     this.#saved = countOf(mark);
-    // Each one keeps a list in memory and pages on the disk, so those of a light load replace each other.
-    const [before = this.#cut, last] = [this.#marks.at(-2), this.#marks.at(-1)];
-    if (last !== undefined && this.#areClose(before, last)) this.#marks.pop();
     this.#marks.push(mark);
   }
 
@@ -147,16 +147,6 @@ export class Compaction {
     this.#cut = this.#applied;
     this.#saved = this.#applied;
     this.#marks = [];
-  }
-
-  /** After so many changes the state is saved, however little time has passed. */
-  get #changesMin(): number {
-    return Math.min(CHANGES_MIN, this.#limits.commands * this.#limits.kept);
-  }
-
-  #areClose(earlier: Count, later: Count): boolean {
-    const { bytes, kept } = this.#limits;
-    return later.changes - earlier.changes < this.#changesMin && later.bytes - earlier.bytes < bytes * kept;
   }
 
   #since({ commands, bytes, changes }: Count): Count {

@@ -461,12 +461,13 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #saveIfDue(): void {
     // Entries that are about to be removed should not be written.
     if (!isSwept(this.store)) return;
-    const cut = this.#saver.cut(this.followers());
+    const followers = this.followers();
+    const cut = this.#saver.cut(followers);
     if (cut !== null) this.#request({ type: "compact", index: cut.applied, chunks: cut.chunks });
     this.#saver.saveIfDue(() => {
       const { applied, state } = this.#applier.replica;
       return { applied, chunks: machine.toChunks(state) };
-    });
+    }, followers);
   }
 
   #onTurn(state: State<TotalOrderView<S>>): void {

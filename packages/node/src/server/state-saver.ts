@@ -119,11 +119,11 @@ export class StateSaver {
     return this.#compaction.next(needed, followers?.length === 0);
   }
 
-  /** Saves the present state, if it is time. */
-  saveIfDue(present: () => Checkpoint): void {
+  /** Saves the present state, if it is time. `followers` is as for `cut`. */
+  saveIfDue(present: () => Checkpoint, followers: readonly Follower[] | null = null): void {
     const { storage, clock, onFailure } = this.#options;
     const begun = clock.now();
-    if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes)) return;
+    if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes, followers?.length === 0)) return;
     this.#isSaving = true;
     const checkpoint = present();
     const mark = this.#compaction.mark(checkpoint);
