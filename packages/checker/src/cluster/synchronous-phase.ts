@@ -45,7 +45,7 @@ export class SynchronousPhase {
   readonly #parts: Parts;
   /** By conditions. */
   readonly #timeouts: (readonly Timeout[] | undefined)[] = [];
-  /** The conditions at the beginning depend on those before, and on the running timers: by these, as a tuple. */
+  /** The conditions with which the phase begins, by the tuple of the conditions before and each node's running timers. */
   readonly #beginnings = new IdMap();
   readonly #tuples = new Tuples();
   /** By node and local state, see `Outcomes.rowOf`: its running timers, as one number. */
@@ -76,7 +76,7 @@ export class SynchronousPhase {
     return false;
   }
 
-  /** The conditions with which it would begin now. */
+  /** The conditions with which the phase would begin in the expanded state. */
   #beginning(conditions: number): number {
     const { outcomes, clocks } = this.#parts;
     let tuple = this.#tuples.extend(EMPTY_TUPLE, conditions);

@@ -4,11 +4,15 @@ import { dirname, join } from "node:path";
 import { createColors } from "picocolors";
 import { expect, onTestFinished, test } from "vitest";
 import { importing } from "../catalog/importing.ts";
+import { cluster } from "../cluster/cluster.ts";
 import { model, value } from "../model/model.ts";
 import { reportTrace } from "../report/text.ts";
 import { run } from "../run.ts";
+import { runSpec } from "../run-spec.ts";
+import { spec } from "../spec.ts";
 import { openConsole } from "../report/console.ts";
 import { engineMaker, engineSupply } from "./fresh-engine.ts";
+import type { Engine, Engines } from "./fresh-engine.ts";
 
 const counter = model(
   { count: value(0) },
@@ -79,4 +83,30 @@ test("the command's engine comes from its compiled file", async () => {
     rmSync(dirname(file), { recursive: true });
   });
   expect((await engineMaker())()).toEqual({ isCompiled: true });
+});
+
+test("a reduced search of a cluster runs on the engine for these, and finds the same there", async () => {
+  const supplied = engineSupply(await engineMaker())(null);
+  const used: string[] = [];
+  const noting = (name: keyof Engines): Engine => {
+    const engine = supplied[name] as Engine;
+    const noted: Engine["run"] = (...given) => {
+      used.push(name);
+      return engine.run(...given);
+    };
+    return { SubjectError: engine.SubjectError, run: noted };
+  };
+  const engines = { cluster: noting("cluster"), model: noting("model"), reduced: noting("reduced") };
+  const idle = { durable: null, volatile: null };
+  const still = () => ({ state: idle, effects: [] });
+  const protocol = { name: "idle", initial: () => null, start: still, step: still };
+  const crashing = cluster({ nodes: { ada: { protocol, config: null } }, faults: { crashRecovery: 1 } });
+  const distinct = async (subject: typeof crashing | typeof counter, reduce: boolean, given: Engines = engines) =>
+    (await runSpec("", spec({ about: "A test.", build: () => subject }), {}, { reduce }, { engines: given })).distinct;
+
+  expect([await distinct(crashing, false), await distinct(crashing, true), await distinct(counter, true)]).toEqual([
+    3, 3, 4,
+  ]);
+  await distinct(crashing, true, { cluster: engines.cluster, model: engines.model });
+  expect(used).toEqual(["cluster", "reduced", "model", "cluster"]);
 });

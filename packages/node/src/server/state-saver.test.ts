@@ -103,3 +103,38 @@ test("pages that were replaced count as released once a saved state has taken th
   later();
   expect(released).toEqual([2 * LIMIT]);
 });
+
+/** The times at which saves begin in six seconds of a light load, if each takes 100 ms. */
+async function savesWith(followers: Parameters<StateSaver["cut"]>[0]): Promise<readonly number[]> {
+  const clock = new FakeClock();
+  const begun: number[] = [];
+  const start = clock.now();
+  const done = () => Promise.resolve();
+  const save = () => {
+    begun.push(clock.now() - start);
+    clock.advance(100);
+    return done();
+  };
+  const saver = new StateSaver({
+    storage: { settle: done, save, storeChunks: done, changedBytes: 0, room: () => null },
+    limits: { commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: Infinity },
+    electionMs: 1_000,
+    clock,
+    onFailure: (error) => {
+      throw error;
+    },
+    onReleased: () => {},
+  });
+  for (let applied = 1; clock.now() - start < 6_000; applied++) {
+    saver.onApplied("");
+    saver.saveIfDue(() => ({ applied, chunks: [] }), followers);
+    await done();
+    clock.advance(2);
+  }
+  return begun;
+}
+
+test("only a leader without followers saves a light load, and waits twenty times as long as its last save took", async () => {
+  expect(await savesWith([])).toEqual([500, 2_602, 4_704]);
+  expect(await savesWith(null)).toEqual([]);
+});
