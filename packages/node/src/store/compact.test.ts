@@ -1,10 +1,11 @@
 /** Hidden versions are removed in steps, between which commands are applied. */
 
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { isSwept, Sweeper, sweptOf } from "./compact.ts";
 import { eventsSince, hashKv, range, storeMachine } from "./index.ts";
 import type { StoreState } from "./index.ts";
+import { byVersion } from "./orders.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import { commands } from "./testing/arbitraries.ts";
 import { withEntries } from "./testing/entries.ts";
@@ -55,4 +56,22 @@ test.each([
   }
   expect(isSwept(state)).toBe(true);
   expect(steps).toBeGreaterThanOrEqual(KEYS / SLICE_KEYS - 1);
+});
+
+test("no step sorts many versions", () => {
+  // The second time, the keys come in an order that is far from theirs.
+  const keys = [1, 7_919].flatMap((stride) => Array.from({ length: KEYS }, (_, at) => `${(at * stride) % KEYS}`));
+  let { state } = run(after(...keys.map((key) => put(key, "v"))), { type: "compact", revision: keys.length + 1 });
+  const sweeper = new Sweeper();
+  const compare = vi.spyOn(byVersion, "compare");
+  let most = 0;
+  for (let next = sweeper.step(state); next !== null; next = sweeper.step(state)) {
+    state = next;
+    most = Math.max(most, compare.mock.calls.length);
+    compare.mockClear();
+  }
+  compare.mockRestore();
+  expect(state.history.count).toBe(0);
+  expect(most).toBeGreaterThan(0);
+  expect(most).toBeLessThan(KEYS);
 });

@@ -4,6 +4,7 @@
  */
 
 import { withStep } from "./deletions.ts";
+import { FirstOf } from "./first-of.ts";
 import { byRevision, byVersion } from "./orders.ts";
 import type { VersionKey } from "./orders.ts";
 import { SLICE_KEYS } from "./slices.ts";
@@ -63,16 +64,14 @@ type Sweep = Generator<StoreState, void, StoreState>;
 function* sweep(first: StoreState): Sweep {
   const { swept, compacted, changes } = first;
   let state = first;
-  let versions: VersionKey[] = [];
+  const versions = new FirstOf(byVersion.compare);
   let seen = 0;
   for (const change of entriesFrom(byRevision, changes, { revision: swept + 1, sub: 0 })) {
     if (change.revision > compacted) break;
     seen += 1;
     if (seen % SLICE_KEYS === 0) state = yield state;
-    if (change.replaced > 0) versions.push({ key: change.key, modRevision: change.replaced });
-    if (versions.length < TOGETHER) continue;
-    state = yield* without(state, versions);
-    versions = [];
+    if (change.replaced > 0) versions.add({ key: change.key, modRevision: change.replaced });
+    if (versions.count === TOGETHER) state = yield* without(state, versions);
   }
   state = yield* without(state, versions);
   const left = dropBefore(byRevision, state.changes, { revision: compacted, sub: 0 });
@@ -82,11 +81,11 @@ function* sweep(first: StoreState): Sweep {
 /** The number of versions to sort before removing them one after the other, since neighbours are in the same place. */
 const TOGETHER = 20_000;
 
-function* without(first: StoreState, versions: readonly VersionKey[]): Generator<StoreState, StoreState, StoreState> {
-  const sorted = versions.toSorted(byVersion.compare);
+/** Takes all versions out of `versions`, and removes them. Sorting them in one step would hold up clients. */
+function* without(first: StoreState, versions: FirstOf<VersionKey>): Generator<StoreState, StoreState, StoreState> {
   let state = first;
-  for (let at = 0; at < sorted.length; at += REMOVED_AT_ONCE) {
-    const history = removeAll(byVersion, state.history, sorted.slice(at, at + REMOVED_AT_ONCE));
+  while (versions.count > 0) {
+    const history = removeAll(byVersion, state.history, versions.takeLast(REMOVED_AT_ONCE));
     state = yield { ...state, history };
   }
   return state;

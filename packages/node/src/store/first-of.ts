@@ -41,6 +41,17 @@ export class FirstOf<T> {
     return last;
   }
 
+  /** Removes the last entries, at most so many, and returns them in order. */
+  takeLast(most: number): readonly T[] {
+    const entries: T[] = [];
+    while (entries.length < most) {
+      const last = this.removeLast();
+      if (last === undefined) break;
+      entries.push(last);
+    }
+    return entries.reverse();
+  }
+
   /** Puts an entry in the place of the top. */
   #sink(entry: T): void {
     const heap = this.#heap;
