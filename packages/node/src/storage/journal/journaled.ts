@@ -1,6 +1,6 @@
 /**
  * A database behind a journal. A commit is flushed to the journal by one write, and reaches the database later, together with
- * many others in one transaction.
+ * many others.
  *
  * A commit by LMDB itself waits for the disk twice, and rewrites the pages on the path to each record. The journal waits once
  * and only writes the given data. When a journal is full, the next one begins in the other file. The full one's data are
@@ -23,6 +23,8 @@ const ENTRY_SECTORS_MAX = SECTORS / 4;
  * and all clients for it. So a write with a list may be larger: one of 200,000 chunks fits.
  */
 const LIST_SECTORS_MAX = SECTORS / 2;
+/** LMDB takes a transaction in one turn of the event loop, some milliseconds for so many. A journal may have ten times as many. */
+const PORTION_OPERATIONS = 2_000;
 
 export class JournaledDatabase implements Database {
   readonly #directory: string;
@@ -147,7 +149,7 @@ export class JournaledDatabase implements Database {
     await this.#transferred();
     await this.#append(END_MARK);
     const full = this.#begin(this.#number + 1);
-    this.#transfer = this.#give(full).catch((error: unknown) => {
+    this.#transfer = this.#giveInPortions(full).catch((error: unknown) => {
       this.#failure ??= { error };
     });
   }
@@ -181,6 +183,18 @@ export class JournaledDatabase implements Database {
     this.#entries = 0;
     this.#place = 0;
     return operations;
+  }
+
+  /**
+   * For operations that a journal has. It counts until the last portion is in the database, and a start lays it over whatever the
+   * database has of it.
+   */
+  async #giveInPortions(operations: readonly Operation[]): Promise<void> {
+    const valid = this.#valid(this.#number);
+    let from = 0;
+    for (; operations.length - from > PORTION_OPERATIONS; from += PORTION_OPERATIONS)
+      await this.#database.commit(operations.slice(from, from + PORTION_OPERATIONS));
+    await this.#database.commit([...operations.slice(from), valid]);
   }
 
   #give(operations: readonly Operation[]): Promise<void> {
