@@ -1,25 +1,29 @@
 /** Answers to reads of ranges. */
 
-import { isSorted, keysInParts, leastBytesOf, rangeInSlices, surveyOf } from "../store/index.ts";
+import { countNow, eachKeyNow, isSorted, keysInParts, leastBytesOf, rangeInSlices, surveyOf } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
-import type { RangeOp } from "../store/types.ts";
+import type { KeyRange, RangeOp } from "../store/types.ts";
 import { NoRoomError } from "./answer-room.ts";
 import { encoder } from "./codec.ts";
 import { rangeResponse } from "./convert.ts";
 import { fail, STORE_ERRORS } from "./errors.ts";
 import { HeldRevision } from "./held-revision.ts";
 import { inTurns } from "./in-turns.ts";
-import { bytesOfKeyValue, encodeSome } from "./key-values.ts";
+import type { TurnOptions } from "./in-turns.ts";
+import { bytesOfKeyValue, encodedKeyValues, encodeSome } from "./key-values.ts";
 import { longMessage } from "./long-message.ts";
 import type { ApiMember } from "./member.ts";
 import { joined, partOf } from "./message-parts.ts";
 import type { Part } from "./message-parts.ts";
 import type { RangeResponse, ResponseHeader } from "./messages.ts";
-import type { Encoded } from "./methods.ts";
-import { responseTo } from "./result-parts.ts";
+import { Encoded } from "./methods.ts";
+import { collected, responseTo } from "./result-parts.ts";
 import type { UnaryContext } from "./transport/transport.ts";
 
 const encodeRange = encoder<RangeResponse>("etcdserverpb.RangeResponse");
+
+/** From this size on, keys are encoded while they are read, if the request allows it. */
+const LARGE_BYTES = 1024 * 1024;
 
 /** Reads a range of the newest store. */
 export async function readRange(
@@ -46,18 +50,48 @@ async function wholeAnswer(
   op: RangeOp,
   client: UnaryContext,
 ): Promise<RangeResponse | Encoded> {
-  const room = member.answerRoom.begin(leastBytesOf(store, op));
+  const bytes = leastBytesOf(store, op);
+  const room = member.answerRoom.begin(bytes);
   try {
-    const outcome = await inTurns(rangeInSlices(store, op), { onRead: room.take, client });
-    if (!outcome.ok) return fail(STORE_ERRORS[outcome.error]);
-    const header = member.header(outcome.revision);
-    const response = await responseTo(outcome.value, header, () => rangeResponse(outcome.value, header));
+    const isEncodedAtOnce = bytes >= LARGE_BYTES && !isSorted(op);
+    if (isEncodedAtOnce) room.take(bytes);
+    const response = isEncodedAtOnce
+      ? await encodedWhileRead(member, store, op, bytes, client)
+      : await encodedAfterwards(member, store, op, { onRead: room.take, client });
     room.releaseAfter(client);
     return response;
   } catch (error) {
     room.release();
     throw error;
   }
+}
+
+async function encodedAfterwards(
+  member: ApiMember,
+  store: StoreState,
+  op: RangeOp,
+  turns: TurnOptions,
+): Promise<RangeResponse | Encoded> {
+  const outcome = await inTurns(rangeInSlices(store, op), turns);
+  if (!outcome.ok) return fail(STORE_ERRORS[outcome.error]);
+  const header = member.header(outcome.revision);
+  return await responseTo(outcome.value, header, () => rangeResponse(outcome.value, header));
+}
+
+/**
+ * The answer with all current keys of a range, which have about so many bytes. A list of the keys would take several times the memory
+ * of the answer, and the garbage collector would hold up other clients while it grows.
+ */
+async function encodedWhileRead(
+  member: ApiMember,
+  store: StoreState,
+  range: KeyRange,
+  bytes: number,
+  client: UnaryContext,
+): Promise<Encoded> {
+  const keys = await inTurns(collected(encodedKeyValues(eachKeyNow(store, range)), bytes), { client });
+  const result = { type: "range", kvs: [], more: false, count: countNow(store, range) } as const;
+  return new Encoded([encodeRange(rangeResponse(result, member.header(store.revision))), ...keys]);
 }
 
 /**

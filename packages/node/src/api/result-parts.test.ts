@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
+import { whole } from "../store/slices.ts";
 import type { OpResult } from "../store/types.ts";
 import { rangeResponse } from "./convert.ts";
 import { loadDefinition } from "./definition.ts";
 import { Encoded } from "./methods.ts";
-import { responseTo } from "./result-parts.ts";
+import { collected, responseTo } from "./result-parts.ts";
 
 const header = { revision: 7 };
 
@@ -26,4 +27,19 @@ test("a large answer is one block of memory, so that the system gets it back", a
   const keys = { header: { revision: "7" }, kvs: { length: 1_000, 999: last }, count: "1000" };
   expect(await answerOf(100)).toMatchObject({ pieces: 3, keys });
   expect(await answerOf(40_000)).toMatchObject({ pieces: 1, keys });
+});
+
+const MEBIBYTE = 1024 ** 2;
+
+test.each([
+  ["few bytes", 1, 4],
+  ["as many as expected", 61, 1],
+  ["fewer", 100, 1],
+  // The last piece would still fit into the block.
+  ["more", 42, 3],
+])("the pieces of an answer keep their order: %s", (_, expected, count) => {
+  const pieces = [20, 20, 20, 1].map((mebibytes, at) => Buffer.alloc(mebibytes * MEBIBYTE, at + 1));
+  const answer = whole(collected(pieces, expected * MEBIBYTE));
+  expect(answer).toHaveLength(count);
+  expect(Buffer.concat(answer).equals(Buffer.concat(pieces))).toBe(true);
 });

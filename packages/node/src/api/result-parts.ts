@@ -43,8 +43,8 @@ export async function responseTo<Response>(
   messageOf: () => Response,
 ): Promise<Response | Encoded> {
   if (keysIn(result) < MANY_KEYS) return messageOf();
-  const part = await resultPart(result, header);
-  return new Encoded(await inTurns(part.bytes < BLOCK_BYTES_MIN ? gathered(part.pieces()) : inOneBlock(part)));
+  const { bytes, pieces } = await resultPart(result, header);
+  return new Encoded(await inTurns(collected(pieces(), bytes)));
 }
 
 function keysIn(result: OpResult): number {
@@ -93,22 +93,18 @@ export function txnPart(succeeded: boolean, parts: readonly Part[], header: Resp
   return joined([rest, ...parts.map((part) => fieldOf(RESPONSES, part))]);
 }
 
-function* gathered<T>(pieces: Iterable<T>): Slices<readonly T[]> {
-  const all: T[] = [];
-  for (const piece of pieces) {
-    all.push(piece);
-    yield;
-  }
-  return all;
-}
-
-function* inOneBlock({ bytes, pieces }: Part): Slices<readonly Uint8Array[]> {
-  const block = Buffer.allocUnsafeSlow(bytes);
+/** The pieces of an answer in memory, to be sent. They have about so many bytes together. */
+export function* collected(pieces: Iterable<Uint8Array>, bytes: number): Slices<readonly Uint8Array[]> {
+  // The part of the block that stays unused takes no memory.
+  const block = Buffer.allocUnsafeSlow(bytes < BLOCK_BYTES_MIN ? 0 : bytes);
+  const rest: Uint8Array[] = [];
   let end = 0;
-  for (const piece of pieces()) {
-    block.set(piece, end);
-    end += piece.length;
+  for (const piece of pieces) {
+    if (rest.length === 0 && end + piece.length <= block.length) {
+      block.set(piece, end);
+      end += piece.length;
+    } else rest.push(piece);
     yield;
   }
-  return [block];
+  return end === 0 ? rest : [block.subarray(0, end), ...rest];
 }

@@ -145,3 +145,11 @@ export function* keysNow(state: StoreState, range: KeyRange, most: number = Infi
   }
   return kvs;
 }
+
+/** The same one by one, for a caller that does not keep them. */
+export function* eachKeyNow(state: StoreState, range: KeyRange): Generator<KeyValue, void> {
+  for (const kv of entriesFrom(byKey, state.current, range.key)) {
+    if (!isBeforeEnd(kv.key, range)) return;
+    yield kv;
+  }
+}
