@@ -3,6 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { growthOf } from "./memory.ts";
 
 const MEMORY = fileURLToPath(new URL("memory.ts", import.meta.url));
 
@@ -84,4 +85,8 @@ test("a full collection begins early, and only once, if much has become unused",
   expect(collectionsAfter("")).toBe(0);
   expect(collectionsAfter("onReleased(100);")).toBe(0);
   expect(collectionsAfter("onReleased(1e9);")).toBe(1);
+});
+
+test("a small heap may grow by more per cent than a large one", () => {
+  expect([10, 48, 96, 1_000].map((mebibytes) => growthOf(mebibytes * 1024 ** 2))).toEqual([150, 100, 50, 30]);
 });

@@ -10,9 +10,11 @@ const MEBIBYTE = 1024 * 1024;
 /** The space for new objects does not grow beyond this size. V8 uses it twice. */
 const NEW_SPACE_BYTES = 8 * MEBIBYTE;
 
-/** How much the heap grows between two full garbage collections, in per cent: while less than `LARGE_BYTES` is in use, and then. */
-const GROWTH = { small: 50, large: 30 };
-const LARGE_BYTES = 160 * MEBIBYTE;
+/**
+ * How much the heap grows between two full garbage collections: by so many bytes, within these limits in per cent of what is in use.
+ * Buffers count too, so with less a member that sends much would collect all the time.
+ */
+const GROWTH = { bytes: 48 * MEBIBYTE, least: 30, most: 150 };
 
 /** The factor by which the space for new objects grows. Its size itself can only be set on Node's command line. */
 const SPACE_GROWTH = "--semi-space-growth-factor";
@@ -28,11 +30,17 @@ const USUAL_SPACE_GROWTH = 2;
  *   memory and the time to get it, but save no work. `letNewSpaceGrow` ends this.
  */
 export function tuneCollector(): void {
-  const grow = (percent: number): void => setFlag(`--heap-growing-percent=${percent}`, "--heap-growing-percent=0");
-  grow(GROWTH.small);
-  onFullCollection(() => grow(getHeapStatistics().used_heap_size < LARGE_BYTES ? GROWTH.small : GROWTH.large));
+  const grow = (): void =>
+    setFlag(`--heap-growing-percent=${growthOf(getHeapStatistics().used_heap_size)}`, "--heap-growing-percent=0");
+  grow();
+  onFullCollection(grow);
   setFlag("--no-parallel-scavenge", "--parallel-scavenge");
   if (!isNewSpaceSetByUser()) setSpaceGrowth(1);
+}
+
+/** By how many per cent a heap of this size may grow. */
+export function growthOf(usedBytes: number): number {
+  return Math.max(GROWTH.least, Math.min(GROWTH.most, Math.round((100 * GROWTH.bytes) / usedBytes)));
 }
 
 /**

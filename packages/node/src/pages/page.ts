@@ -102,6 +102,12 @@ export class Page<T, K> {
     return runsOf(this.parts);
   }
 
+  /** The runs for a reader that goes through many pages once. Afterwards no more of the page is in memory than before. */
+  runsInPassing(): Runs<T> {
+    const parts = this.#parts ?? ((this.#stored?.read(true) ?? []) as Parts<T>);
+    return parts.map((part) => (isDecoded(part) ? part : (decodeItem(part) as readonly T[])));
+  }
+
   /** Whether the entries should leave memory as soon as they are on the disk. */
   get isSeldomRead(): boolean {
     return this.#isSeldomRead;

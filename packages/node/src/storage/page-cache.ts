@@ -11,6 +11,12 @@ export type CachedRuns = {
   readonly memory: number;
 };
 
+/**
+ * Written pages fill the cache up to this share. In a large store most of them are not read soon, and each of their entries is an
+ * object that every full garbage collection has to mark. A page that comes from the disk is only decoded where it is read.
+ */
+const WRITTEN_SHARE = 1 / 8;
+
 /** Corbató's clock (1968): a hand goes around, and removes the entries that were not used since it last passed. */
 export class PageCache {
   readonly #bytesMax: number;
@@ -36,6 +42,11 @@ export class PageCache {
     this.#live += 1;
     this.#bytes += page.memory;
     while (this.#bytes > this.#bytesMax) this.#pass();
+  }
+
+  /** Called when the entries of `page` were written. They only stay while little is in memory, see `WRITTEN_SHARE`. */
+  addWritten(page: CachedRuns, runs: Parts<unknown>): void {
+    if (this.#bytes + page.memory <= this.#bytesMax * WRITTEN_SHARE) this.add(page, runs);
   }
 
   /** Called when the page is replaced, or nothing refers to it any more. */

@@ -7,6 +7,9 @@ import { log } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { expect, test } from "vitest";
 import { contentOf } from "../store/index.ts";
+import { innerOf, leafOf } from "../store/tree/node.ts";
+import type { Order, Tree } from "../store/tree/node.ts";
+import { entriesBefore, entriesFrom } from "../store/tree/read.ts";
 import { isDecoded } from "../codec.ts";
 import { Page, runAt } from "../pages/page.ts";
 import type { PlainPage } from "../pages/page.ts";
@@ -24,6 +27,18 @@ function page(name: string, count = 20): PlainPage {
 function pages(name: string, count: number): readonly PlainPage[] {
   return Array.from({ length: count }, (_, at) => page(`${name}/${at}`));
 }
+
+function isInMemory(chunk: unknown): boolean {
+  return chunk instanceof Page && chunk.stored !== null && "runs" in chunk.stored && chunk.stored.runs !== null;
+}
+
+/** Numbers that count as half a mebibyte each. */
+const BY_NUMBER: Order<Plain, number> = {
+  keyOf: Number,
+  compare: (a, b) => a - b,
+  boundOf: (key) => key,
+  bytesOf: () => 512 * 1024,
+};
 
 /** The number of pages in a directory, which may be open, and of other chunks that are in no list. */
 function countsIn(directory: string, name: string): readonly [pages: number, others: number] {
@@ -90,6 +105,35 @@ test("a page leaves memory once a changed one takes its place, also while it is 
     expect(chunks.map(contentOf)).toEqual(content);
     await storage.close();
   }));
+
+test("written pages take only a part of the cache, and those that are read all of it", () =>
+  inFolder(async (directory) => {
+    const chunks = pages("a", 100);
+    const storage = await open(directory, { cacheBytes: 400_000 });
+    await storage.write(STATE);
+    await storage.storeChunks(chunks);
+    expect(chunks.filter(isInMemory)).toHaveLength(13);
+    for (const chunk of chunks) contentOf(chunk);
+    expect(chunks.filter(isInMemory)).toHaveLength(100);
+    await storage.close();
+  }));
+
+test.each([
+  ["forwards", (tree: Tree<Plain, number>) => entriesFrom(BY_NUMBER, tree, 0), (at: number) => at],
+  ["backwards", (tree: Tree<Plain, number>) => entriesBefore(BY_NUMBER, tree, null), (at: number) => 59 - at],
+])("a long read %s leaves only its first pages in memory", (_, read, entryAt) =>
+  inFolder(async (directory) => {
+    const leaves = Array.from({ length: 30 }, (_, at) => leafOf(BY_NUMBER, [[2 * at], [2 * at + 1]]));
+    const storage = await open(directory, { cacheBytes: 32 * 1024 ** 2 });
+    await storage.write(STATE);
+    await storage.storeChunks(leaves);
+    const before = leaves.filter(isInMemory).length;
+    expect([...read(innerOf(leaves))]).toEqual(Array.from({ length: 60 }, (_, at) => entryAt(at)));
+    expect(leaves.filter(isInMemory).length).toBeGreaterThan(before);
+    expect(leaves.filter(isInMemory).length).toBeLessThan(15);
+    await storage.close();
+  }),
+);
 
 test("a change of a stored page decodes only the run that it needs, and the others are written as they were", () =>
   inFolder(async (directory) => {

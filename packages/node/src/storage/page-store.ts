@@ -31,8 +31,8 @@ export type PageStoreOptions = {
   readonly commit: (operations: readonly Operation[]) => Promise<void>;
 };
 
-/** The number of bytes to encode in one turn, which takes about a millisecond. */
-const TURN_BYTES = 256 * 1024;
+/** How long pages are encoded in one turn. The same number of bytes takes ten times as long with small entries as with large ones. */
+const TURN_MS = 2;
 /** The number of bytes to write at once. Writes of the journal wait for the disk while it takes a portion. */
 const PORTION_BYTES = 1024 * 1024;
 const PORTION_REMOVED = 2_000;
@@ -235,7 +235,8 @@ export class PageStore {
 
   async #storeAll(chunks: readonly Plain[]): Promise<void> {
     let portion: Sealed[] = [];
-    let [bytes, turnBytes, isFirst] = [0, 0, true];
+    let [bytes, isFirst] = [0, true];
+    let turnEnd = performance.now() + TURN_MS;
     const commit = async (): Promise<void> => {
       const written = portion;
       [portion, bytes] = [[], 0];
@@ -253,11 +254,10 @@ export class PageStore {
       const sealed = chunk instanceof Page ? this.#sealPage(chunk) : this.#sealPlain(chunk);
       portion.push(sealed);
       bytes += sealed.bytes.length;
-      turnBytes += sealed.bytes.length;
       if (bytes >= PORTION_BYTES) await commit();
-      else if (turnBytes >= TURN_BYTES) await turn();
+      else if (performance.now() >= turnEnd) await turn();
       else continue;
-      turnBytes = 0;
+      turnEnd = performance.now() + TURN_MS;
     }
     if (portion.length > 0) await commit();
   }
@@ -271,7 +271,7 @@ export class PageStore {
       this.#leftBytes -= page.bytes;
       this.#writtenBytes = (this.#writtenBytes ?? 0) + encodedBytes;
       // Those that come from a file were not in memory.
-      if (page.stored === null && !page.isSeldomRead && !page.isReplaced) this.#cache.add(stored, page.parts);
+      if (page.stored === null && !page.isSeldomRead && !page.isReplaced) this.#cache.addWritten(stored, page.parts);
       page.onStored(stored);
       this.#registry.register(page, stored);
     };

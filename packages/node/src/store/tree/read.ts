@@ -1,8 +1,15 @@
 /** Reads a tree. With n entries each call costs O(log n), plus O(1) for each returned entry. */
 
-import { runAt } from "../../pages/page.ts";
+import { Page, runAt } from "../../pages/page.ts";
+import type { Runs } from "../../pages/page.ts";
 import { itemAt } from "./node.ts";
-import type { Order, Tree } from "./node.ts";
+import type { Leaf, Order, Tree } from "./node.ts";
+
+/**
+ * After so many bytes of entries, a reader leaves no further ones in memory. They would take the place of those that are read often,
+ * and the garbage collector would have to copy and mark each of them.
+ */
+const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
 /** The entry with this key, or null. */
 export function find<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | null {
@@ -78,9 +85,10 @@ export function* entriesFrom<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K)
   if (run === undefined) return;
   for (let position = positionOf(order, run, key); position < run.length; position++) yield itemAt(run, position);
   for (let next = at + 1; next < parts.length; next++) yield* runAt(parts, next) ?? [];
+  const runsOf = leafReader<T, K>();
   for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
     if ("children" in next) pushReversed(waiting, next.children, 0);
-    else for (const entries of next.runs) yield* entries;
+    else for (const entries of runsOf(next)) yield* entries;
   }
 }
 
@@ -99,10 +107,20 @@ export function* entriesBefore<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: 
   const run = runs[at];
   if (run !== undefined && key !== null) yield* reversed(run, positionOf(order, run, key));
   for (let before = at - 1; before >= 0; before--) yield* reversed(itemAt(runs, before));
+  const runsOf = leafReader<T, K>();
   for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
     if ("children" in next) for (const child of next.children) waiting.push(child);
-    else for (const entries of reversed(next.runs)) yield* reversed(entries);
+    else for (const entries of reversed(runsOf(next))) yield* reversed(entries);
   }
+}
+
+/** Gives the runs of one leaf after the other, see `KEPT_BYTES_MAX`. */
+function leafReader<T, K>(): (leaf: Leaf<T, K>) => Runs<T> {
+  let bytes = 0;
+  return (leaf) => {
+    bytes += leaf.bytes;
+    return bytes > KEPT_BYTES_MAX && leaf instanceof Page ? (leaf as Page<T, K>).runsInPassing() : leaf.runs;
+  };
 }
 
 function* reversed<T>(items: readonly T[], end: number = items.length): Generator<T, void> {
