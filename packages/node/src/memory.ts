@@ -14,7 +14,7 @@ const NEW_SPACE_BYTES = 8 * MEBIBYTE;
  * How much the heap grows between two full garbage collections: by so many bytes, within these limits in per cent of what is in use.
  * Buffers count too, so with less a member that sends much would collect all the time.
  */
-const GROWTH = { bytes: 48 * MEBIBYTE, least: 30, most: 150 };
+const GROWTH = { bytes: 48 * MEBIBYTE, least: 30, most: 150, atStart: 50 };
 
 /** The factor by which the space for new objects grows. Its size itself can only be set on Node's command line. */
 const SPACE_GROWTH = "--semi-space-growth-factor";
@@ -30,12 +30,21 @@ const USUAL_SPACE_GROWTH = 2;
  *   memory and the time to get it, but save no work. `letNewSpaceGrow` ends this.
  */
 export function tuneCollector(): void {
-  const grow = (): void =>
-    setFlag(`--heap-growing-percent=${growthOf(getHeapStatistics().used_heap_size)}`, "--heap-growing-percent=0");
-  grow();
-  onFullCollection(grow);
+  setGrowth(GROWTH.atStart);
   setFlag("--no-parallel-scavenge", "--parallel-scavenge");
   if (!isNewSpaceSetByUser()) setSpaceGrowth(1);
+}
+
+/**
+ * From now on, the growth of the heap depends on its size. Call it once the member serves: a start may read much in one turn, and
+ * only later turns hear of collections.
+ */
+export function letHeapGrow(): void {
+  onFullCollection(() => setGrowth(growthOf(getHeapStatistics().used_heap_size)));
+}
+
+function setGrowth(percent: number): void {
+  setFlag(`--heap-growing-percent=${percent}`, "--heap-growing-percent=0");
 }
 
 /** By how many per cent a heap of this size may grow. */

@@ -1,6 +1,15 @@
 /** Answers to reads of ranges. */
 
-import { countNow, eachKeyNow, isSorted, keysInParts, leastBytesOf, rangeInSlices, surveyOf } from "../store/index.ts";
+import {
+  countNow,
+  eachKeyNow,
+  isSorted,
+  keysInParts,
+  leastBytesOf,
+  rangeInSlices,
+  surveyOf,
+  wantsAll,
+} from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
 import type { KeyRange, RangeOp } from "../store/types.ts";
 import { NoRoomError } from "./answer-room.ts";
@@ -53,9 +62,9 @@ async function wholeAnswer(
   const bytes = leastBytesOf(store, op);
   const room = member.answerRoom.begin(bytes);
   try {
-    const isEncodedAtOnce = bytes >= LARGE_BYTES && !isSorted(op);
-    if (isEncodedAtOnce) room.take(bytes);
-    const response = isEncodedAtOnce
+    const isEncodedWhileRead = bytes >= LARGE_BYTES && wantsAll(op) && !isSorted(op);
+    if (isEncodedWhileRead) room.take(bytes);
+    const response = isEncodedWhileRead
       ? await encodedWhileRead(member, store, op, bytes, client)
       : await encodedAfterwards(member, store, op, { onRead: room.take, client });
     room.releaseAfter(client);

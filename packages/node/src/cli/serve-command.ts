@@ -6,7 +6,7 @@ import type { NodeOptions } from "../config/options.ts";
 import { ConfigError } from "../config/problems.ts";
 import { addressOf, urlOf } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
-import { letNewSpaceGrow, tuneCollector } from "../memory.ts";
+import { letHeapGrow, letNewSpaceGrow, tuneCollector } from "../memory.ts";
 import { startNode } from "../node.ts";
 import type { RunningNode } from "../node.ts";
 import { protocolNames } from "../protocols/load.ts";
@@ -49,6 +49,7 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
   const metrics = createMetrics({ version, quotaBytes: options.quotaBytes, detail: options.metrics });
   const telemetry = { log, member: memberEvents(metrics.member, log), api: metrics.api };
   node = await startCompilingLittle(() => startNode(options, telemetry));
+  letHeapGrow();
   letNewSpaceGrow();
   let monitor: Monitor | null = null;
   try {

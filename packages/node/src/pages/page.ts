@@ -32,7 +32,9 @@ export type PlainPage = {
 export type StoredRuns = {
   /** The entries, from memory or from the disk; `runAt` and `runsOf` decode them. `isSeldomRead`: they should not stay in memory. */
   read(isSeldomRead: boolean): Parts<unknown>;
-  /** The same in the codec's encoding, only until another page is read, and the number of bytes. */
+  /** Those that are in memory, if any can be. */
+  readonly runs?: Parts<unknown> | null;
+  /** The entries in the codec's encoding, only until another page is read, and the number of bytes. */
   encoded(): Uint8Array;
   readonly encodedBytes: number;
   /** Called when a changed page takes the place of this one. */
@@ -100,6 +102,11 @@ export class Page<T, K> {
 
   get runs(): Runs<T> {
     return runsOf(this.parts);
+  }
+
+  /** Whether all entries are in memory, and decoded. */
+  get isDecoded(): boolean {
+    return (this.#parts ?? this.#stored?.runs)?.every(isDecoded) ?? false;
   }
 
   /** The runs for a reader that goes through many pages once. Afterwards no more of the page is in memory than before. */

@@ -12,7 +12,7 @@ export type CachedRuns = {
 };
 
 /**
- * Written pages fill the cache up to this share. In a large store most of them are not read soon, and each of their entries is an
+ * Written pages are only added while the cache is less full than this. In a large store most of them are not read soon, and each of their entries is an
  * object that every full garbage collection has to mark. A page that comes from the disk is only decoded where it is read.
  */
 const WRITTEN_SHARE = 1 / 8;

@@ -121,16 +121,18 @@ test("written pages take only a part of the cache, and those that are read all o
 test.each([
   ["forwards", (tree: Tree<Plain, number>) => entriesFrom(BY_NUMBER, tree, 0), (at: number) => at],
   ["backwards", (tree: Tree<Plain, number>) => entriesBefore(BY_NUMBER, tree, null), (at: number) => 59 - at],
-])("a long read %s leaves only its first pages in memory", (_, read, entryAt) =>
+])("a long read %s leaves only some pages in memory, and more each time", (_, read, entryAt) =>
   inFolder(async (directory) => {
     const leaves = Array.from({ length: 30 }, (_, at) => leafOf(BY_NUMBER, [[2 * at], [2 * at + 1]]));
-    const storage = await open(directory, { cacheBytes: 32 * 1024 ** 2 });
+    const storage = await open(directory, { cacheBytes: 31 * 1024 ** 2 });
     await storage.write(STATE);
     await storage.storeChunks(leaves);
     const before = leaves.filter(isInMemory).length;
     expect([...read(innerOf(leaves))]).toEqual(Array.from({ length: 60 }, (_, at) => entryAt(at)));
     expect(leaves.filter(isInMemory).length).toBeGreaterThan(before);
     expect(leaves.filter(isInMemory).length).toBeLessThan(15);
+    for (let round = 0; round < 3; round++) expect([...read(innerOf(leaves))]).toHaveLength(60);
+    expect(leaves.filter(isInMemory)).toHaveLength(30);
     await storage.close();
   }),
 );

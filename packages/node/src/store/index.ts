@@ -10,6 +10,7 @@ export { workOut } from "./long-commands.ts";
 export { storeMachine } from "./machine.ts";
 export { isSorted, keysInParts, surveyOf } from "./long-range.ts";
 export { eachKeyNow, range, rangeInSlices } from "./range.ts";
+export { wantsAll } from "./range-order.ts";
 export { isCrowdedFor, leastBytesOf, reachOf } from "./reach.ts";
 export { receivedChunk, sentChunk } from "./sent-chunks.ts";
 export { contentOf, pageOf, pagesOf, withChunksOf } from "./snapshot.ts";

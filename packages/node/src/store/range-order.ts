@@ -10,6 +10,11 @@ export function isFiltered(op: RangeOp): boolean {
   return minModRevision > 0 || maxModRevision > 0 || minCreateRevision > 0 || maxCreateRevision > 0;
 }
 
+/** Whether the answer has all current keys of a range that is not a single key, with their values. */
+export function wantsAll(op: RangeOp): boolean {
+  return !(op.rangeEnd === "" || op.limit > 0 || op.revision > 0 || op.countOnly || op.keysOnly || isFiltered(op));
+}
+
 export function passes(op: RangeOp, { modRevision, createRevision }: KeyValue): boolean {
   if (op.minModRevision > 0 && modRevision < op.minModRevision) return false;
   if (op.maxModRevision > 0 && modRevision > op.maxModRevision) return false;

@@ -3,7 +3,7 @@
 import { UNFINISHED_MAX } from "./deletions.ts";
 import { keyOf } from "./keys.ts";
 import { byKey, byVersion, OVERHEAD_BYTES } from "./orders.ts";
-import { isFiltered, isLimitedFirst, needsValue, orderOf } from "./range-order.ts";
+import { isFiltered, isLimitedFirst, needsValue, orderOf, wantsAll } from "./range-order.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import type { Order, Tree } from "./tree/node.ts";
@@ -62,9 +62,7 @@ function reachWithin(state: StoreState, op: StoreOp, isLeft: boolean): number {
 
 /** The approximate size of the keys that are certainly in the answer to a range of several keys, O(log n). */
 export function leastBytesOf(state: StoreState, op: RangeOp): number {
-  const isPartial =
-    op.rangeEnd === "" || op.limit > 0 || op.revision > 0 || op.countOnly || op.keysOnly || isFiltered(op);
-  return isPartial ? 0 : bytesIn(state, op);
+  return wantsAll(op) ? bytesIn(state, op) : 0;
 }
 
 function bytesRead(state: StoreState, op: RangeOp): number {

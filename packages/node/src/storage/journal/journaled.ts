@@ -186,8 +186,8 @@ export class JournaledDatabase implements Database {
   }
 
   /**
-   * For operations that a journal has. It counts until the last portion is in the database, and a start lays it over whatever the
-   * database has of it.
+   * Transfers the operations of a full journal. The journal stays valid until the last portion is in the database, so after a crash
+   * it makes no difference how many are there.
    */
   async #giveInPortions(operations: readonly Operation[]): Promise<void> {
     const valid = this.#valid(this.#number);

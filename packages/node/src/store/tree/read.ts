@@ -6,8 +6,8 @@ import { itemAt } from "./node.ts";
 import type { Leaf, Order, Tree } from "./node.ts";
 
 /**
- * After so many bytes of entries, a reader leaves no further ones in memory. They would take the place of those that are read often,
- * and the garbage collector would have to copy and mark each of them.
+ * A reader adds at most so many bytes of entries to those in memory. More would take the place of others, and the garbage collector
+ * would have to copy and mark each of them. A range that is read often gets there part by part.
  */
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -118,8 +118,9 @@ export function* entriesBefore<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: 
 function leafReader<T, K>(): (leaf: Leaf<T, K>) => Runs<T> {
   let bytes = 0;
   return (leaf) => {
+    if (!(leaf instanceof Page) || leaf.isDecoded) return leaf.runs;
     bytes += leaf.bytes;
-    return bytes > KEPT_BYTES_MAX && leaf instanceof Page ? (leaf as Page<T, K>).runsInPassing() : leaf.runs;
+    return bytes > KEPT_BYTES_MAX ? (leaf as Page<T, K>).runsInPassing() : leaf.runs;
   };
 }
 
