@@ -6,6 +6,7 @@ import type { Durable, FixedLeader } from "@quorate/core/fixed-leader";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
 import { node, readEntry, readFixedLeaderMessage } from "./fixed-leader-messages.ts";
+import { UNDER_WAY } from "./flow.ts";
 import { checkpointOf, commandsIn, deliveriesWithin, readLog, partsOf } from "./leader-log.ts";
 import type { Runnable } from "./runnable.ts";
 
@@ -41,8 +42,7 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
       nodes: setup.voters,
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: setup.bytesPerMessageMax,
-      inflightMax: 64,
-      chunksInflightMax: 16,
+      ...UNDER_WAY,
       uncommittedMax: 16_384,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),
     });

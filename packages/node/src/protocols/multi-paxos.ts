@@ -15,6 +15,7 @@ import {
 import type { Durable, MultiPaxos, Snapshot } from "@quorate/core/multi-paxos";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
+import { UNDER_WAY } from "./flow.ts";
 import { checkpointOf, commandsIn, deliveriesWithin, partsOf, readLog } from "./leader-log.ts";
 import { groupForm, readEntry, readMultiPaxosMessage } from "./multi-paxos-messages.ts";
 import type { Runnable } from "./runnable.ts";
@@ -59,8 +60,7 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
       polls: setup.asksBeforeElection,
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: setup.bytesPerMessageMax,
-      inflightMax: 64,
-      chunksInflightMax: 16,
+      ...UNDER_WAY,
       uncommittedMax: 16_384,
       // The transport reports lost messages, so missing answers are only slow.
       resendAfterHeartbeats: 64,

@@ -2,6 +2,7 @@
 
 import { currentConfiguration, isJoint, knownLeader, leaderOf, log, raft, raftConfig } from "@quorate/core";
 import type { Raft } from "@quorate/core";
+import { UNDER_WAY } from "./flow.ts";
 import { raftLayout } from "./raft-layout.ts";
 import { readRaftMessage } from "./raft-messages.ts";
 import { checkpointOf, commandsIn, deliveriesWithin } from "./leader-log.ts";
@@ -35,8 +36,7 @@ export const raftRunnable: Runnable<Raft> = {
       checkQuorum: { electionTicks: electionTicks(setup) },
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: setup.bytesPerMessageMax,
-      inflightMax: 64,
-      chunksInflightMax: 16,
+      ...UNDER_WAY,
       uncommittedMax: 16_384,
       // The transport reports lost messages, so missing answers are only slow.
       resendAfterHeartbeats: 64,
