@@ -9,9 +9,8 @@ import type { KeyOrder } from "./range-order.ts";
 import { Pace, whole } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
-import { entriesFrom } from "./tree/read.ts";
 import type { KeyRange, KeyValue, RangeOp, RangeResult, StoreError } from "./types.ts";
-import { countAt, countNow, isBeforeEnd, isVisible, keyAt, versionsBackwards, versionsIn } from "./versions.ts";
+import { countAt, countNow, eachKeyNow, isVisible, keyAt, versionsBackwards, versionsIn } from "./versions.ts";
 
 export type RangeAnswer = { readonly revision: number } & (
   { readonly ok: true; readonly value: RangeResult } | { readonly ok: false; readonly error: StoreError }
@@ -136,20 +135,11 @@ export function* keysNow(state: StoreState, range: KeyRange, most: number = Infi
   }
   const kvs: KeyValue[] = [];
   const pace = new Pace();
-  for (const kv of entriesFrom(byKey, state.current, range.key)) {
-    if (!isBeforeEnd(kv.key, range)) break;
+  for (const kv of eachKeyNow(state, range)) {
     kvs.push(kv);
     if (kvs.length === most) break;
     const read = pace.onRead(byKey.bytesOf(kv));
     if (read !== null) yield read;
   }
   return kvs;
-}
-
-/** The same one by one, for a caller that does not keep them. */
-export function* eachKeyNow(state: StoreState, range: KeyRange): Generator<KeyValue, void> {
-  for (const kv of entriesFrom(byKey, state.current, range.key)) {
-    if (!isBeforeEnd(kv.key, range)) return;
-    yield kv;
-  }
 }

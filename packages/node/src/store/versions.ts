@@ -14,7 +14,7 @@ import type { Bytes, KeyRange, KeyValue } from "./types.ts";
 const VERSIONS_READ_MAX = 8;
 
 /** Whether `key` is in the range. It must not be before the range's first key. */
-export function isBeforeEnd(key: Bytes, { key: first, rangeEnd }: KeyRange): boolean {
+function isBeforeEnd(key: Bytes, { key: first, rangeEnd }: KeyRange): boolean {
   if (rangeEnd === "") return key === first;
   return rangeEnd === "\0" || key < rangeEnd;
 }
@@ -35,8 +35,7 @@ export function* versionsIn(state: StoreState, range: KeyRange, revision: number
   if (revision <= 0) return yield* currentIn(state, range);
   const pasts = pastsIn(state, range, revision);
   let past = pasts.next();
-  for (const kv of entriesFrom(byKey, state.current, range.key)) {
-    if (!isBeforeEnd(kv.key, range)) break;
+  for (const kv of eachKeyNow(state, range)) {
     for (; past.done !== true && past.value.kv.key <= kv.key; past = pasts.next()) yield past.value;
     yield { kv, until: Infinity };
   }
@@ -50,9 +49,14 @@ function* currentIn(state: StoreState, range: KeyRange): Generator<Past, void> {
     if (kv !== null) yield { kv, until: Infinity };
     return;
   }
+  for (const kv of eachKeyNow(state, range)) yield { kv, until: Infinity };
+}
+
+/** The current keys of a range, in order. */
+export function* eachKeyNow(state: StoreState, range: KeyRange): Generator<KeyValue, void> {
   for (const kv of entriesFrom(byKey, state.current, range.key)) {
     if (!isBeforeEnd(kv.key, range)) return;
-    yield { kv, until: Infinity };
+    yield kv;
   }
 }
 
