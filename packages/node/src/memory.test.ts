@@ -90,3 +90,28 @@ test("a full collection begins early, and only once, if much has become unused",
 test("a small heap may grow by more per cent than a large one", () => {
   expect([10, 48, 96, 1_000].map((mebibytes) => growthOf(mebibytes * 1024 ** 2))).toEqual([150, 100, 50, 30]);
 });
+
+/** By how many per cent a small heap may grow after `setup` and a full collection, as V8 was last told. */
+function growthAfter(setup: string): number {
+  const script = `
+    import { syncBuiltinESMExports } from "node:module";
+    import { setImmediate as turn } from "node:timers/promises";
+    import v8 from "node:v8";
+    import { letHeapGrow, tuneCollector } from ${JSON.stringify(MEMORY)};
+    import { onFullCollection } from ${JSON.stringify(MEMORY.replace("memory", "full-collections"))};
+    const flags = [];
+    v8.setFlagsFromString = (flag) => flags.push(flag);
+    syncBuiltinESMExports();
+    ${setup}
+    let isCollected = false;
+    onFullCollection(() => (isCollected = true));
+    gc();
+    while (!isCollected) await turn();
+    console.log(flags.findLast((flag) => flag.startsWith("--heap-growing-percent=")).split("=")[1]);`;
+  return printedBy(script, "--expose-gc");
+}
+
+test("the growth follows the heap's size only after the start", () => {
+  expect(growthAfter("tuneCollector();")).toBe(50);
+  expect(growthAfter("tuneCollector(); letHeapGrow();")).toBe(150);
+});

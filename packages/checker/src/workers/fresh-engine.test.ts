@@ -6,10 +6,12 @@ import { expect, onTestFinished, test } from "vitest";
 import { importing } from "../catalog/importing.ts";
 import { cluster } from "../cluster/cluster.ts";
 import { model, value } from "../model/model.ts";
+import { naiveCluster, naiveExplore } from "../naive/index.ts";
 import { reportTrace } from "../report/text.ts";
 import { run } from "../run.ts";
 import { runSpec } from "../run-spec.ts";
 import { spec } from "../spec.ts";
+import { greeters } from "../testing/greeting.ts";
 import { openConsole } from "../report/console.ts";
 import { engineMaker, engineSupply } from "./fresh-engine.ts";
 import type { Engine, Engines } from "./fresh-engine.ts";
@@ -42,6 +44,21 @@ test("a fresh engine finds the same as any other", async () => {
   const [found, expected] = [await fresh.run(counter), await run(counter)];
   expect(found).toMatchObject({ verdict: "violated", distinct: 4, generated: 4, depth: 3 });
   expect({ ...found, seconds: 0 }).toEqual({ ...expected, seconds: 0 });
+});
+
+test("a fresh engine finds the same in clusters, with the counts of the naive explorer", async () => {
+  const fresh = (await engineMaker())();
+  const subjects = [greeters({}), greeters({}, { faults: { crashRecovery: 1 } }), greeters({ hears: false })];
+  const verdicts: string[] = [];
+  for (const subject of subjects) {
+    const found = await fresh.run(subject);
+    expect({ ...found, seconds: 0 }).toEqual({ ...(await run(subject)), seconds: 0 });
+    verdicts.push(found.verdict);
+    if (found.verdict !== "holds") continue;
+    const { distinct, generated, depth } = naiveExplore(naiveCluster(subject));
+    expect(found).toMatchObject({ distinct, generated, depth });
+  }
+  expect(verdicts).toEqual(["holds", "holds", "violated"]);
 });
 
 test("a spec that can't be explored gives the engine's own class of errors", async () => {

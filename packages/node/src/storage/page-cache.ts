@@ -12,8 +12,9 @@ export type CachedRuns = {
 };
 
 /**
- * Written pages are only added while the cache is less full than this. In a large store most of them are not read soon, and each of their entries is an
- * object that every full garbage collection has to mark. A page that comes from the disk is only decoded where it is read.
+ * Written pages are only added while the cache is less full than this. In a large store most of them are not read soon, and
+ * each of their entries is an object that every full garbage collection has to mark. A page that comes from the disk is only
+ * decoded where it is read.
  */
 const WRITTEN_SHARE = 1 / 8;
 

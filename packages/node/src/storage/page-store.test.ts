@@ -5,7 +5,8 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { log } from "@quorate/core";
 import type { Plain } from "@quorate/core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import { useSlowClock } from "../api/testing/slow-clock.ts";
 import { contentOf } from "../store/index.ts";
 import { innerOf, leafOf } from "../store/tree/node.ts";
 import type { Order, Tree } from "../store/tree/node.ts";
@@ -103,6 +104,27 @@ test("a page leaves memory once a changed one takes its place, also while it is 
     );
     expect(inMemory).toEqual([null, null, content[2]]);
     expect(chunks.map(contentOf)).toEqual(content);
+    await storage.close();
+  }));
+
+test("other work runs while pages are encoded, however few bytes they have", () =>
+  inFolder(async (directory) => {
+    const storage = await open(directory);
+    await storage.write(STATE);
+    let turns = 0;
+    const encodedIn = new Set<number>();
+    const chunks = pages("a", 10);
+    for (const chunk of chunks as readonly Page<Plain, Plain>[]) {
+      const { parts } = chunk;
+      // The first look at a page's entries is for encoding them.
+      vi.spyOn(chunk, "parts", "get").mockImplementationOnce(() => (encodedIn.add(turns), parts));
+    }
+    useSlowClock();
+    let isStored = false;
+    const storing = storage.storeChunks(chunks).finally(() => (isStored = true));
+    for (; !isStored; turns++) await turn();
+    await storing;
+    expect(encodedIn.size).toBe(10);
     await storage.close();
   }));
 

@@ -31,7 +31,7 @@ export type PageStoreOptions = {
   readonly commit: (operations: readonly Operation[]) => Promise<void>;
 };
 
-/** How long pages are encoded in one turn. The same number of bytes takes ten times as long with small entries as with large ones. */
+/** How long pages are encoded in one turn. A limit in bytes would not do: small entries take much longer than large ones. */
 const TURN_MS = 2;
 /** The number of bytes to write at once. Writes of the journal wait for the disk while it takes a portion. */
 const PORTION_BYTES = 1024 * 1024;
