@@ -17,7 +17,7 @@ import { promisify } from "node:util";
 import { dataFile } from "../database.ts";
 import { blankSectors, JournalFault, SECTOR_BYTES } from "./sectors.ts";
 
-/** The number of sectors in a file: 2 MiB. Its writes go to the database when it is full. */
+/** The number of sectors in a file: 2 MiB. All writes until it is full reach the database as one transaction. */
 export const SECTORS = 4096;
 
 const writeAt = promisify(write);

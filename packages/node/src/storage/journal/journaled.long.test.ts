@@ -4,12 +4,12 @@ import { constants, readdirSync, readFileSync, readlinkSync, truncateSync, write
 import { log } from "@quorate/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { openDatabase, sizeOf } from "../database.ts";
+import { sizeOf } from "../database.ts";
 import type { Operation } from "../database.ts";
 import { readRecords } from "../file-check.ts";
 import { crashed, formerFrom, inFolder, open } from "../harness.ts";
 import type { Durable } from "../harness.ts";
-import { entryKey, HEAD_KEY, nameOf, seal, SNAPSHOT_KEY } from "../record.ts";
+import { HEAD_KEY, nameOf, seal, SNAPSHOT_KEY } from "../record.ts";
 import { journalFile, SECTORS } from "./files.ts";
 import { JournaledDatabase } from "./journaled.ts";
 import { encodeOperations } from "./operations.ts";
@@ -218,47 +218,6 @@ test.runIf(process.platform === "linux")(
       }
     }),
 );
-
-test("a journal with many operations reaches the database in portions, and a crash between them loses nothing", () =>
-  inFolder(async (directory) => {
-    await (await open(directory, { sync: false })).close();
-    const lmdb = openDatabase(directory, false);
-    const copies: string[] = [];
-    let endWrites = (): void => undefined;
-    const written = new Promise<void>((resolve) => (endWrites = resolve));
-    const database = {
-      async commit(operations: readonly Operation[]) {
-        await written;
-        expect(operations.length).toBeLessThanOrEqual(2_001);
-        await lmdb.commit(operations);
-        copies.push(crashed(directory, `${copies.length}`));
-      },
-      close: () => lmdb.close(),
-    };
-    const journaled = await JournaledDatabase.open(directory, database, false, readJournals(directory, 1), []);
-    // Each write adds entries to the log, and removes half of those that it had before.
-    const entryOf = (index: number): string => `${index}`.padEnd(400, "x");
-    let [before, lastIndex] = [0, 0];
-    while (readJournals(directory, 1).next < 3) {
-      const operations: Operation[] = [];
-      for (const end = (before + lastIndex) >> 1; before < end;)
-        operations.push({ type: "remove", key: entryKey(++before) });
-      for (const end = lastIndex + 300; lastIndex < end;) {
-        const key = entryKey(++lastIndex);
-        operations.push({ type: "put", key, bytes: seal(key, entryOf(lastIndex)) });
-      }
-      const head = seal(HEAD_KEY, { head: 0, before, lastIndex, snapshot: null });
-      await journaled.commit([...operations, { type: "put", key: HEAD_KEY, bytes: head }]);
-    }
-    endWrites();
-    await expect.poll(() => copies.length, { timeout: 30_000 }).toBe(5);
-    for (const copy of copies) {
-      const { entries } = (await durableOf(copy)) ?? EMPTY;
-      expect([entries.before, log.lastIndex(entries)]).toEqual([before, lastIndex]);
-      expect(log.entryAt(entries, before + 1)).toBe(entryOf(before + 1));
-    }
-    await journaled.close();
-  }));
 
 test("a journal's file is not used again before the database contains its data", () =>
   inFolder(async (directory) => {

@@ -1,6 +1,6 @@
 /**
  * A database behind a journal. A commit is flushed to the journal by one write, and reaches the database later, together with
- * many others.
+ * many others in one transaction.
  *
  * A commit by LMDB itself waits for the disk twice, and rewrites the pages on the path to each record. The journal waits once
  * and only writes the given data. When a journal is full, the next one begins in the other file. The full one's data are
@@ -23,8 +23,6 @@ const ENTRY_SECTORS_MAX = SECTORS / 4;
  * and all clients for it. So a write with a list may be larger: one of 200,000 chunks fits.
  */
 const LIST_SECTORS_MAX = SECTORS / 2;
-/** LMDB takes a transaction in one turn of the event loop, some milliseconds for so many. A journal may have ten times as many. */
-const PORTION_OPERATIONS = 2_000;
 
 export class JournaledDatabase implements Database {
   readonly #directory: string;
@@ -149,7 +147,7 @@ export class JournaledDatabase implements Database {
     await this.#transferred();
     await this.#append(END_MARK);
     const full = this.#begin(this.#number + 1);
-    this.#transfer = this.#giveInPortions(full).catch((error: unknown) => {
+    this.#transfer = this.#give(full).catch((error: unknown) => {
       this.#failure ??= { error };
     });
   }
@@ -183,18 +181,6 @@ export class JournaledDatabase implements Database {
     this.#entries = 0;
     this.#place = 0;
     return operations;
-  }
-
-  /**
-   * Transfers the operations of a full journal. The journal stays valid until the last portion is in the database, so after a crash
-   * it makes no difference how many are there.
-   */
-  async #giveInPortions(operations: readonly Operation[]): Promise<void> {
-    const valid = this.#valid(this.#number);
-    let from = 0;
-    for (; operations.length - from > PORTION_OPERATIONS; from += PORTION_OPERATIONS)
-      await this.#database.commit(operations.slice(from, from + PORTION_OPERATIONS));
-    await this.#database.commit([...operations.slice(from), valid]);
   }
 
   #give(operations: readonly Operation[]): Promise<void> {
