@@ -23,6 +23,12 @@ export type AcceptedConnectionOptions = {
   onFault(hello: Hello | null, reason: string): void;
 };
 
+/**
+ * After decoding has taken so many milliseconds, the rest waits for the next turn. Node would read megabytes in one, and the protocol
+ * and the disk would then get them all at once too.
+ */
+const SLICE_MS = 4;
+
 /** The reason for refusing a connection. */
 class Refused extends Error {
   readonly refusal: Refusal;
@@ -42,6 +48,8 @@ export class AcceptedConnection {
   #asks = 0;
   #isHeard = true;
   #missed = 0;
+  /** The time that the present slice of reading has taken. */
+  #spentMs = 0;
   #deadline: NodeJS.Timeout;
 
   constructor(socket: Socket, options: AcceptedConnectionOptions) {
@@ -53,7 +61,10 @@ export class AcceptedConnection {
     }, handshakeMs);
     socket.on("data", (piece: Buffer) => {
       this.#isHeard = true;
+      const begun = performance.now();
       this.#onPiece(piece);
+      this.#spentMs += performance.now() - begun;
+      if (this.#spentMs >= SLICE_MS) this.#endSlice();
     });
     socket.on("drain", () => {
       this.#isHeard = true;
@@ -92,6 +103,15 @@ export class AcceptedConnection {
     this.#isDone = true;
     this.#options.onFault(this.#hello, reason);
     this.#socket.destroy();
+  }
+
+  #endSlice(): void {
+    this.#spentMs = 0;
+    this.#socket.pause();
+    setImmediate(() => {
+      // Otherwise `#write` has stopped the reading too, and it continues when the other side has read.
+      if (!this.#socket.writableNeedDrain) this.#socket.resume();
+    });
   }
 
   #onPiece(piece: Buffer): void {

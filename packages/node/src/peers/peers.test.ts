@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import {
   SOON_MS,
   acquaint,
@@ -46,6 +46,31 @@ test("a large message uses another connection than small ones, and arrives compl
   // The small one need not wait for the large one's connection.
   expect(b.got[0]?.message).toBe("heartbeat");
   expect(Buffer.compare(Buffer.from(chunk), bytesIn(b.got[1]?.message))).toBe(0);
+});
+
+test("messages that take long to read are read in several turns", async () => {
+  const now = performance.now.bind(performance);
+  let [count, inTurn, most] = [0, 0, 0];
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 5 * count);
+  onTestFinished(() => clock.mockRestore());
+  const onMessage = (): void => {
+    if (inTurn === 0) setImmediate(() => (inTurn = 0));
+    count += 1;
+    inTurn += 1;
+    most = Math.max(most, inTurn);
+  };
+  const limits = { pingMs: SOON_MS };
+  const [a, b] = [await openMember("a", { limits }), await openMember("b", { onMessage, limits })];
+  acquaint(a, b);
+  // Node reads 64 KiB at once, so each piece completes at most one of these.
+  const long = new Uint8Array(66_000);
+  a.peers.send(b.id, long);
+  // The connection for long messages is there.
+  await until(() => count === 1);
+  for (let at = 1; at < 100; at++) expect(a.peers.send(b.id, long)).toBe(true);
+  await until(() => count === 100);
+  // Node may have kept a piece from the last turn.
+  expect(most).toBeLessThanOrEqual(2);
 });
 
 test("short messages that should arrive in order do not overtake long ones", async () => {

@@ -1,6 +1,6 @@
 /**
  * How many messages with entries, and with chunks of a snapshot, may be under way to one member. For a member that lags, the leader
- * encodes them all in one turn, and its clients wait meanwhile. With too few, a line with a long delay would stay idle.
+ * puts them all together in one step, and its clients wait meanwhile. With too few, a line with a long delay would stay idle.
  */
 export const UNDER_WAY: { readonly inflightMax: number; readonly chunksInflightMax: number } = {
   inflightMax: 32,

@@ -363,3 +363,34 @@ test("a follower answers entries once, and then only heartbeats", async () => {
   expect(await take({ ...heartbeat, ...after, round: 1 })).toBe(1);
   store.stop();
 });
+
+test("entries that take long to send leave in several turns", async () => {
+  const learner = nodeId("00000000000000b2");
+  const clock = new FakeClock();
+  /** For each message with commands, whether a turn has ended since the one before. */
+  const turns: boolean[] = [];
+  let hasTurned = true;
+  const store = open({
+    clock,
+    commandsMax: 100,
+    send: (_, message) => {
+      if (message.type !== "appendEntries" || !message.entries.some(({ type }) => type === "command")) return;
+      turns.push(hasTurned);
+      hasTurned = false;
+      setImmediate(() => (hasTurned = true));
+      clock.advance(10);
+    },
+  });
+  store.begin();
+  for (; store.view.commitIndex === 0; await turn()) clock.advance(0);
+  store.changeMembership([self], [learner]);
+  await turn();
+  const { term, lastIndex: matchIndex } = store.view;
+  const result = { type: "matched", matchIndex };
+  expect(store.receive(learner, { type: "appendEntriesReply", cluster: "c", term, round: 0, result })).toBe(true);
+  await turn();
+  await Promise.all(["a", "b", "c"].map((key) => store.propose({ ...put(key), value: "v".repeat(600_000) })));
+  await turn();
+  expect(turns).toEqual([true, true, true]);
+  store.stop();
+});

@@ -38,6 +38,7 @@ import type { AddressedMachine } from "./command-origin.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { CommittedMembers } from "./committed-members.ts";
 import { addressesIn } from "./logged-members.ts";
+import { Outbox } from "./outbox.ts";
 import { once } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
@@ -71,6 +72,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #applier: Applier<AddressedStore>;
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
+  readonly #outbox: Outbox<S["message"]>;
   readonly #sweeper = new Sweeper();
   readonly #committedMembers = new CommittedMembers();
   readonly #shell: Shell<TotalOrderView<S>>;
@@ -162,20 +164,13 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.ready = new Promise((resolve) => {
       this.#onReady = resolve;
     });
+    this.#outbox = new Outbox({ send: (to, message) => this.#send(to, message), now, onFailure });
     this.#shell = new Shell<TotalOrderView<S>>({
       protocol: viewed(options.protocol),
       config: this.#config,
       durable,
       write: (state) => options.write(state, this.#view.commitIndex),
-      send: (to, message) => {
-        // Some protocols send messages to their own node, and rely on them like on all others.
-        if (to === setup.self) this.#shell.receive(to, message);
-        else if (!this.#repeated.includes(to, message))
-          options.send(
-            to,
-            runnable.withChunk(message, (chunk) => sentChunk(chunk, options.readsEncodedPages(to))),
-          );
-      },
+      send: (to, message) => this.#route(to, message),
       gather: (isWriting) => this.#gather(isWriting),
       onOutput: (output) => {
         if (isTotalOrderOutput(output)) this.#applier.add(output);
@@ -252,6 +247,21 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       if (error instanceof InvariantViolation) return false;
       throw error;
     }
+  }
+
+  #route(to: NodeId, message: S["message"]): void {
+    const { runnable, setup } = this.#options;
+    // Some protocols send messages to their own node, and rely on them like on all others.
+    if (to === setup.self) return this.#shell.receive(to, message);
+    if (this.#repeated.includes(to, message)) return;
+    if (runnable.isInOrder(message)) this.#outbox.send(to, message);
+    else this.#send(to, message);
+  }
+
+  #send(to: NodeId, message: S["message"]): void {
+    const { runnable, send, readsEncodedPages } = this.#options;
+    const sent = runnable.withChunk(message, (chunk) => sentChunk(chunk, readsEncodedPages(to)));
+    send(to, sent);
   }
 
   #arrive(chunk: Plain): Plain {
@@ -370,6 +380,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#saver.settle(commitIndex);
     }
     this.#shell.stop();
+    this.#outbox.stop();
     this.#applier.stop();
     this.#proposals.stop();
     this.#reads.stop();
