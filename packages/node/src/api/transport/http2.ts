@@ -21,6 +21,7 @@ import { GrpcExchange } from "./grpc-exchange.ts";
 import { Connection } from "./h2/connection.ts";
 import { ERROR } from "./h2/framing.ts";
 import type { Headers } from "./h2/hpack.ts";
+import { SlicedReading } from "./h2/sliced-reading.ts";
 import type { Stream } from "./h2/stream.ts";
 import { Http2Request } from "./http2-request.ts";
 import { supervise } from "./keepalive.ts";
@@ -69,6 +70,7 @@ class GrpcServer implements Transport {
   readonly #tlsServers: TlsServer[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #connections = new Set<Pick<Connection, "close" | "destroy">>();
+  readonly #reading = new SlicedReading();
   readonly #streams = new Set<StreamCall>();
   #gateway: Promise<LoadedGateway> | null = null;
   #isClosing = false;
@@ -164,6 +166,7 @@ class GrpcServer implements Transport {
       streamWindowBytes: STREAM_WINDOW_BYTES,
       connectionWindowBytes: CONNECTION_WINDOW_BYTES,
       headerBytesMax: HEADER_BYTES_MAX,
+      reading: this.#reading,
       onStream: (stream, headers) => this.#onStream(connection, stream, headers),
       onClose: () => this.#connections.delete(connection),
     });

@@ -13,6 +13,7 @@ import type { Method, StreamMethod, Transport } from "../transport.ts";
 import { Connection } from "./connection.ts";
 import { ERROR, FLAG, PREFACE, SETTING, TYPE, frameOf, numberFrame, settingsFrame, writeHead } from "./framing.ts";
 import { data, fieldsOf, headers, RawClient, requestBlock } from "./raw-client.ts";
+import { SlicedReading } from "./sliced-reading.ts";
 
 const ECHO = "/test/Echo";
 const LATER = "/test/Later";
@@ -258,6 +259,7 @@ test("a stream that sends more than its window ends the connection", async () =>
       streamWindowBytes: 20_000,
       connectionWindowBytes: 100_000,
       headerBytesMax: 1_000,
+      reading: new SlicedReading(() => 0),
       onStream: (stream) => {
         stream.pause();
       },
@@ -284,6 +286,7 @@ test("the server stops reading from a client that does not read its answers", as
     streamWindowBytes: 65_535,
     connectionWindowBytes: 65_535,
     headerBytesMax: 1_000,
+    reading: new SlicedReading(() => 0),
     onStream: () => undefined,
     onClose: () => undefined,
   });

@@ -19,7 +19,9 @@ import type { ErrorCode, Frame } from "./framing.ts";
 import { HpackReader } from "./hpack.ts";
 import type { Headers } from "./hpack.ts";
 import { HpackError } from "./hpack-error.ts";
+import { Output } from "./output.ts";
 import { PingLimit } from "./pings.ts";
+import type { SlicedReading } from "./sliced-reading.ts";
 import { Stream } from "./stream.ts";
 import type { StreamHost } from "./stream.ts";
 
@@ -29,15 +31,13 @@ export type ConnectionOptions = {
   readonly streamWindowBytes: number;
   readonly connectionWindowBytes: number;
   readonly headerBytesMax: number;
+  /** Shared by all connections. */
+  readonly reading: SlicedReading;
   /** A request has begun. The listener must be set before this returns. */
   readonly onStream: (stream: Stream, headers: Headers) => void;
   readonly onClose: () => void;
 };
 
-/** If so many bytes wait for the socket, streams wait as well. */
-const OUT_BYTES_FULL = 256 * 1024;
-/** If so many bytes wait, the client causes answers but does not read them, so we stop reading from it. */
-const OUT_BYTES_MAX = 1024 * 1024;
 /** The time for a client to receive the reason before its connection is closed. */
 const FAREWELL_MS = 1_000;
 const PRIORITY_BYTES = 5;
@@ -50,6 +50,7 @@ export class Connection implements StreamHost {
   sendWindow: number = WINDOW_BYTES;
   readonly #socket: Socket;
   readonly #options: ConnectionOptions;
+  readonly #output: Output;
   readonly #cutter = new FrameCutter();
   readonly #headers: HpackReader;
   readonly #pings = new PingLimit();
@@ -65,9 +66,6 @@ export class Connection implements StreamHost {
   #initialWindow: number = WINDOW_BYTES;
   #receiveWindow: number;
   #consumed = 0;
-  #out: Buffer[] = [];
-  #outBytes = 0;
-  #isFlushDue = false;
   #isEnding = false;
   #isClosed = false;
   #onPong: (() => void) | null = null;
@@ -75,11 +73,11 @@ export class Connection implements StreamHost {
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
+    this.#output = new Output(socket, () => this.#pumpWaiting());
     this.#headers = new HpackReader(options.headerBytesMax);
     this.#receiveWindow = options.connectionWindowBytes;
     socket.setNoDelay(true);
-    socket.on("data", (piece: Buffer) => this.#onBytes(piece));
-    socket.on("drain", () => this.#onDrain());
+    options.reading.read(socket, { onPiece: (piece) => this.#onBytes(piece), isFull: () => this.#output.isUnread });
     socket.on("end", () => this.destroy());
     socket.on("close", () => this.#onClosed());
     // A broken connection closes its streams, and each of them tells its listener.
@@ -91,7 +89,7 @@ export class Connection implements StreamHost {
   close(): void {
     if (this.#isEnding || this.#isClosed) return;
     this.#isEnding = true;
-    this.#enqueue(goawayFrame(this.#lastStream, ERROR.noError, ""));
+    this.#output.add(goawayFrame(this.#lastStream, ERROR.noError, ""));
     this.#endIfIdle();
   }
 
@@ -103,7 +101,7 @@ export class Connection implements StreamHost {
   /** Calls `onPong` when the client answers. */
   ping(onPong: () => void): void {
     this.#onPong = onPong;
-    this.#enqueue(frameOf(TYPE.ping, 0, 0, Buffer.alloc(PING_BYTES)));
+    this.#output.add(frameOf(TYPE.ping, 0, 0, Buffer.alloc(PING_BYTES)));
   }
 
   /** Calls `onSilence` whenever the connection was idle for so long. */
@@ -123,12 +121,12 @@ export class Connection implements StreamHost {
   // --- used by streams
 
   get isFull(): boolean {
-    return this.#outBytes + this.#socket.writableLength >= OUT_BYTES_FULL;
+    return this.#output.isFull;
   }
 
   write(bytes: Buffer): void {
     this.#pings.onSend();
-    this.#enqueue(bytes);
+    this.#output.add(bytes);
   }
 
   wait(stream: Stream): void {
@@ -138,7 +136,7 @@ export class Connection implements StreamHost {
   consumed(bytes: number): void {
     this.#consumed += bytes;
     if (2 * this.#consumed < this.#options.connectionWindowBytes) return;
-    this.#enqueue(numberFrame(TYPE.windowUpdate, 0, this.#consumed));
+    this.#output.add(numberFrame(TYPE.windowUpdate, 0, this.#consumed));
     this.#receiveWindow += this.#consumed;
     this.#consumed = 0;
   }
@@ -158,41 +156,13 @@ export class Connection implements StreamHost {
       [SETTING.initialWindowSize, streamWindowBytes],
       [SETTING.maxHeaderListSize, headerBytesMax],
     ] as const;
-    this.#enqueue(settingsFrame(settings));
-    this.#enqueue(numberFrame(TYPE.windowUpdate, 0, connectionWindowBytes - WINDOW_BYTES));
-  }
-
-  /** Sends everything from one turn of the event loop together. */
-  #enqueue(bytes: Buffer): void {
-    if (this.#isClosed) return;
-    this.#out.push(bytes);
-    this.#outBytes += bytes.length;
-    if (this.#isFlushDue) return;
-    this.#isFlushDue = true;
-    process.nextTick(() => {
-      this.#isFlushDue = false;
-      this.#flush();
-    });
-  }
-
-  #flush(): void {
-    const [first] = this.#out;
-    if (this.#isClosed || first === undefined || !this.#socket.writable) return;
-    const bytes = this.#out.length === 1 ? first : Buffer.concat(this.#out, this.#outBytes);
-    this.#out = [];
-    this.#outBytes = 0;
-    this.#socket.write(bytes);
-    if (this.#socket.writableLength > OUT_BYTES_MAX) this.#socket.pause();
-    if (this.#waiting.size > 0 && !this.isFull) this.#pumpWaiting();
-  }
-
-  #onDrain(): void {
-    if (this.#socket.isPaused()) this.#socket.resume();
-    this.#pumpWaiting();
+    this.#output.add(settingsFrame(settings));
+    this.#output.add(numberFrame(TYPE.windowUpdate, 0, connectionWindowBytes - WINDOW_BYTES));
   }
 
   /** Lets waiting streams send in turn. Unfinished ones wait again behind the others. */
   #pumpWaiting(): void {
+    if (this.#waiting.size === 0) return;
     const waiting = [...this.#waiting];
     for (const stream of waiting) {
       if (this.isFull || this.sendWindow <= 0) return;
@@ -210,8 +180,8 @@ export class Connection implements StreamHost {
   /** Closes the connection because the client has broken a rule, and tells it which. */
   #fail(code: ErrorCode, text: string): void {
     if (this.#isClosed) return;
-    this.#enqueue(goawayFrame(this.#lastStream, code, text));
-    this.#flush();
+    this.#output.add(goawayFrame(this.#lastStream, code, text));
+    this.#output.flush();
     this.#socket.end();
     const timer = setTimeout(() => this.#socket.destroy(), FAREWELL_MS).unref();
     this.#socket.once("close", () => clearTimeout(timer));
@@ -221,6 +191,7 @@ export class Connection implements StreamHost {
   #onClosed(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#output.close();
     for (const stream of this.#streams.all()) stream.onLost();
     this.#options.onClose();
   }
@@ -344,7 +315,7 @@ export class Connection implements StreamHost {
     this.#lastStream = id;
     const max = this.#options.maxConcurrentStreams;
     if (this.#isEnding || this.#streams.size >= max || this.#working >= max) {
-      return this.#enqueue(numberFrame(TYPE.rstStream, id, ERROR.refusedStream));
+      return this.#output.add(numberFrame(TYPE.rstStream, id, ERROR.refusedStream));
     }
     const stream = new Stream(this, id, isEnd, this.#initialWindow, this.#options.streamWindowBytes);
     this.#streams.set(id, stream);
@@ -362,7 +333,7 @@ export class Connection implements StreamHost {
       if (payload.readUInt16BE(at) === SETTING.initialWindowSize) initialWindow = payload.readUInt32BE(at + 2);
     }
     if (initialWindow !== null) this.#onInitialWindow(initialWindow);
-    this.#enqueue(frameOf(TYPE.settings, FLAG.ack, 0, Buffer.alloc(0)));
+    this.#output.add(frameOf(TYPE.settings, FLAG.ack, 0, Buffer.alloc(0)));
   }
 
   /** Section 6.9.2: the change also applies to open streams. */
@@ -379,7 +350,7 @@ export class Connection implements StreamHost {
       this.#onPong?.();
       this.#onPong = null;
     } else if (this.#pings.onPing(performance.now())) {
-      this.#enqueue(frameOf(TYPE.ping, FLAG.ack, 0, frame.payload));
+      this.#output.add(frameOf(TYPE.ping, FLAG.ack, 0, frame.payload));
     } else {
       throw new ConnectionError(ERROR.enhanceYourCalm, "too_many_pings");
     }
