@@ -25,6 +25,8 @@ export type ChannelOptions = {
   readonly limits: PeerLimits;
   readonly log: PeerLog;
   readonly introduction: PeerIntroduction | null;
+  /** Whether another connection to the same peer is open. Then this one will be soon, and as much may wait for it as afterwards. */
+  isPeerReached?(): boolean;
   onChange(isConnected: boolean): void;
   /** Called when messages may have been lost, and new ones can be sent again. */
   onLoss?(): void;
@@ -180,7 +182,8 @@ export class Channel {
     const bytes = this.#queue.bytes + frame.length + (socket?.writableLength ?? 0);
     // A frame that would never fit is sent alone, since any valid frame must be possible.
     const isAlone = this.#queue.isEmpty && (socket?.writableLength ?? 0) === 0;
-    if (bytes > (socket === null ? offlineQueueMax : queueMax) && !isAlone) return false;
+    const isExpected = this.#state.type === "connecting" && this.#options.isPeerReached?.() === true;
+    if (bytes > (socket !== null || isExpected ? queueMax : offlineQueueMax) && !isAlone) return false;
     this.#queue.push({ frame, number });
     this.#flushSoon();
     return true;

@@ -48,6 +48,7 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       limits,
       log,
       introduction: options.introduction ?? null,
+      isPeerReached: () => peers.get(peer)?.prompt.isOpen ?? false,
       onChange(isConnected) {
         if (channel === "prompt") options.onPeerChange?.(peer, isConnected);
       },

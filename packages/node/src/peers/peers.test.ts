@@ -48,6 +48,15 @@ test("a large message uses another connection than small ones, and arrives compl
   expect(Buffer.compare(Buffer.from(chunk), bytesIn(b.got[1]?.message))).toBe(0);
 });
 
+test("the first long messages are not dropped while their connection is being made", async () => {
+  const limits = { pingMs: SOON_MS };
+  const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
+  acquaint(a, b);
+  await until(() => isConnected(a, b));
+  for (let at = 0; at < 20; at++) expect(a.peers.send(b.id, new Uint8Array(250_000), true)).toBe(true);
+  await until(() => b.got.length === 20);
+});
+
 test("messages that take long to read are read in several turns", async () => {
   const now = performance.now.bind(performance);
   let [count, inTurn, most] = [0, 0, 0];

@@ -20,7 +20,7 @@ export type PeerLimits = {
   readonly bulkMin: number;
   /** The maximum size of the queue for one connection; further messages are dropped. */
   readonly queueMax: number;
-  /** The same while the connection is being made. */
+  /** The same while there is no connection to the peer. */
   readonly offlineQueueMax: number;
   /** The maximum number of incoming connections. */
   readonly connectionsMax: number;
