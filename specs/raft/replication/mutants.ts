@@ -160,6 +160,17 @@ export default mutants([
     property: "allCommitted",
   },
   {
+    id: "repetition-ignored",
+    about:
+      "A follower ignores a repeated message that begins before its commit index, and the leader waits for the rest of it.",
+    source: "Ongaro and Ousterhout 2014, Figure 2, AppendEntries RPC, receiver's fourth rule",
+    file: append,
+    find: `const later = uncommittedIn(state, message);`,
+    replace: `const later: readonly RaftEntry[] = [];`,
+    parameters: { nodes: 2, candidates: 1, elections: 1, commands: 2, inflight: 1, reported: true },
+    property: "caughtUp",
+  },
+  {
     id: "delivered-noop",
     about: "A leader's no-op is delivered like a client's command.",
     source: "Ongaro 2014, section 6.4; Hadzilacos and Toueg 1994, validity",

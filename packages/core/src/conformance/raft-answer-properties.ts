@@ -53,9 +53,7 @@ function entriesAnswered(before: RaftState, from: NodeId, message: AppendEntries
   const isStale = term < before.durable.term;
   demand((result.type === "staleTerm") === isStale, "entriesAnswered", `term ${term} is answered by ${result.type}`);
   if (result.type === "matched") {
-    // Of a message that begins before the commit index, nothing is taken.
-    const isOld = prevLogIndex < before.volatile.commitIndex;
-    const least = isOld ? before.volatile.commitIndex : prevLogIndex + entries.length;
+    const least = Math.max(before.volatile.commitIndex, prevLogIndex + entries.length);
     const { matchIndex } = result;
     const isTrue = matchIndex >= least && matchIndex <= lastIndex(durable.log);
     demand(isTrue, "entriesAnswered", `entries up to ${prevLogIndex + entries.length} are answered by ${matchIndex}`);

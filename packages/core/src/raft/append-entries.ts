@@ -28,12 +28,28 @@ function takeEntries(config: RaftConfig, state: RaftState, from: NodeId, message
   const { durable, volatile } = state;
   const { prevLogIndex, prevLogTerm, entries } = message;
   // Entries committed here are in the leader's log, and may have been compacted here.
-  if (prevLogIndex < volatile.commitIndex) return verify(config, state, from, message, volatile.commitIndex);
+  if (prevLogIndex < volatile.commitIndex) {
+    const later = uncommittedIn(state, message);
+    const taken = withEntries(state, volatile.commitIndex, later);
+    return verify(config, taken, from, message, volatile.commitIndex + later.length);
+  }
   if (!holds(durable, prevLogIndex, prevLogTerm)) {
     return answer(config, state, from, message, conflictAt(state, message));
   }
   const taken = withEntries(state, prevLogIndex, entries);
   return verify(config, taken, from, message, prevLogIndex + entries.length);
+}
+
+/**
+ * The entries after the commit index, in a message that begins before it. They have to be taken, since the leader waits for their
+ * answer. None if they follow another entry than the committed one, which only a faulty peer would send.
+ */
+function uncommittedIn(
+  { durable, volatile }: RaftState,
+  { prevLogIndex, entries }: AppendEntries,
+): readonly RaftEntry[] {
+  const committed = volatile.commitIndex - prevLogIndex;
+  return entries[committed - 1]?.term === termAt(durable, volatile.commitIndex) ? entries.slice(committed) : [];
 }
 
 /**

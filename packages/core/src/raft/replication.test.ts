@@ -167,6 +167,20 @@ describe("AppendEntries RPC", () => {
     expect(old.effects).toEqual([SET_ELECTION, sent(b, 1, matchedTo(2))]);
   });
 
+  test("from before the commit index has its later entries taken, since the leader waits for them", () => {
+    const { state } = after(started(), from(b, 1, entriesAfter(0, 0, entriesOf([1, 1]), 2)));
+    const again = after(state, from(b, 1, entriesAfter(0, 0, entriesOf([1, 1, 1, 1]), 3)));
+    expect(again.state.durable).toEqual({ ...state.durable, log: disk(entriesOf([1, 1, 1, 1])).log });
+    expect(again.effects).toEqual([SET_ELECTION, deliver(3, "3@1"), sent(b, 1, matchedTo(4))]);
+  });
+
+  test("from before the commit index has no entries taken that follow other committed ones", () => {
+    const { state } = after(started(), from(b, 3, entriesAfter(0, 0, entriesOf([2, 2]), 2)));
+    const faulty = after(state, from(b, 3, entriesAfter(0, 0, entriesOf([1, 1, 1]), 2)));
+    expect(faulty.state.durable).toBe(state.durable);
+    expect(faulty.effects).toEqual([SET_ELECTION, sent(b, 3, matchedTo(2))]);
+  });
+
   test("that contradicts committed entries is dropped, and its term ignored", () => {
     const { state } = after(started(), from(b, 3, entriesAfter(0, 0, entriesOf([1, 1]), 2)));
     expect(after(state, from(c, 9, entriesAfter(2, 5, [noop(9)]))).state).toBe(state);
