@@ -63,8 +63,8 @@ export type RunningNode = {
 
 /** How long a joining member waits for the other members. */
 const JOIN_MS = 5_000;
-/** The maximal size of the entries in one message, which is encoded, and decoded, in one turn. A larger entry is sent alone. */
-const MESSAGE_BYTES = 256 * 1024;
+/** The maximal size of the entries in one message, as in etcd. A larger entry is sent alone. */
+const MESSAGE_BYTES = 1024 * 1024;
 const COMMANDS_PER_MESSAGE_MAX = 256;
 const PENDING_MAX = 20_000;
 /** Announces to the others that this member reads the pages of a snapshot in encoded form. */

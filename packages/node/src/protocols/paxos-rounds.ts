@@ -51,8 +51,7 @@ export const paxosRoundsRunnable: Runnable<Rounds<Paxos>> = {
       nodes,
       consensus: paxosConfig(self, nodes, undefined, nodes, { hasShortVotes: true }),
       messagesPerRoundMax: setup.commandsPerMessageMax,
-      // Only one round is under way at a time, so it carries more than a leader's message.
-      bytesPerRoundMax: 4 * setup.bytesPerMessageMax,
+      bytesPerRoundMax: setup.bytesPerMessageMax,
       undeliveredMax: 16_384,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),
       // Connections only lose messages when they break. Otherwise these are slow, and a repetition makes them slower.
