@@ -20,7 +20,7 @@ export type PeerLimits = {
   readonly bulkMin: number;
   /** The maximum size of the queue for one connection; further messages are dropped. */
   readonly queueMax: number;
-  /** The same while there is no connection to the peer. */
+  /** The same while the connection is not there, unless it is being made and the other one is open. */
   readonly offlineQueueMax: number;
   /** The maximum number of incoming connections. */
   readonly connectionsMax: number;

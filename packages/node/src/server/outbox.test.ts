@@ -33,6 +33,17 @@ test("many messages leave in several turns, in order, and later ones don't overt
   expect(sent).toEqual([1, 2, 3, 4, 5, 6, 7, 8].map((message) => `lagging ${message}`));
 });
 
+test("a few messages in each turn never wait", async () => {
+  const { outbox, sent } = open();
+  for (let at = 0; at < 3; at++) await turn();
+  for (let at = 0; at < 10; at++, await turn()) {
+    const before = sent.length;
+    outbox.send(lagging, 1);
+    outbox.send(lagging, 2);
+    expect(sent).toHaveLength(before + 2);
+  }
+});
+
 test("a member that lags does not delay another", () => {
   const { outbox, sent } = open();
   outbox.send(other, 1);

@@ -34,15 +34,17 @@ export class Outbox<M> {
   send(to: NodeId, message: M): void {
     if (this.#isStopped) return;
     const line = this.#lines.get(to) ?? this.#newLine(to);
+    // Unless a message waits, the slices end with the next turn that comes anyway.
+    this.#turn ??= setImmediate(() => this.#nextSlices()).unref();
     if (line.spentMs >= SLICE_MS) {
       line.waiting.push(message);
+      this.#turn.ref();
       return;
     }
     const { send, now } = this.#options;
     const begun = now();
     send(to, message);
     line.spentMs += now() - begun;
-    if (line.spentMs >= SLICE_MS) this.#turn ??= setImmediate(() => this.#nextSlices());
   }
 
   /** Waiting messages are lost. */

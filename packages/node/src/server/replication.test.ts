@@ -377,7 +377,7 @@ test("entries that take long to send leave in several turns", async () => {
       if (message.type !== "appendEntries" || !message.entries.some(({ type }) => type === "command")) return;
       turns.push(hasTurned);
       hasTurned = false;
-      setImmediate(() => (hasTurned = true));
+      process.nextTick(() => (hasTurned = true));
       clock.advance(10);
     },
   });

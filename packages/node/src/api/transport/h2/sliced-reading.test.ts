@@ -1,3 +1,4 @@
+import { once } from "node:events";
 import { Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
@@ -20,26 +21,39 @@ function open() {
 
 test("a slice is for all clients together, and one that sends much does not keep the others waiting", async () => {
   const { pieces, client } = open();
-  const [a, b, c] = [client(), client(), client()];
+  const [a, b, c, d] = [client(), client(), client(), client()];
   await turn();
-  a.send("a1", "a2", "a3", "a4", "a5", "a6");
-  b.send("b1", "b2");
+  a.send("a1", "a2", "a3");
+  b.send("b1");
   c.send("c1");
+  d.send("d1");
   const counts = [pieces.length];
-  while (counts.length < 5) {
+  while (counts.length < 4) {
     await turn();
     counts.push(pieces.length);
+    if (counts.length === 2) a.send("a4");
   }
-  expect(counts).toEqual([2, 4, 6, 8, 9]);
-  expect(pieces).toEqual(["a1", "a2", "a3", "b1", "c1", "a4", "b2", "a5", "a6"]);
+  expect(counts).toEqual([2, 4, 6, 7]);
+  expect(pieces).toEqual(["a1", "a2", "a3", "b1", "c1", "d1", "a4"]);
+});
+
+test("a few pieces in each turn never wait", async () => {
+  const { pieces, client } = open();
+  const { send } = client();
+  for (let count = 1; count <= 10; count++) {
+    await turn();
+    send("1");
+    expect(pieces).toHaveLength(count);
+  }
 });
 
 test("a socket stays paused while its reader is full", async () => {
   const { pieces, client } = open();
   const { socket, send } = client(() => pieces.length === 3);
   await turn();
-  send("1", "2", "3", "4");
+  send("1", "2", "3");
   await turn();
+  send("4");
   await turn();
   expect(pieces).toEqual(["1", "2", "3"]);
   socket.resume();
@@ -47,12 +61,25 @@ test("a socket stays paused while its reader is full", async () => {
   expect(pieces).toEqual(["1", "2", "3", "4"]);
 });
 
-test("pieces keep their order if the reader resumes a socket that waits", async () => {
+test("what waits stays in the socket, in order, even if the reader resumes that", async () => {
   const { pieces, client } = open();
   const { socket, send } = client();
   await turn();
   send("1", "2", "3", "4", "5");
   socket.resume();
-  for (let at = 0; at < 3; at++) await turn();
-  expect(pieces).toEqual(["1", "2", "3", "4", "5"]);
+  await new Promise((resolve) => process.nextTick(resolve));
+  expect(socket.readableLength).toBe(3);
+  await turn();
+  expect(pieces.join("")).toBe("12345");
+});
+
+test("the last piece comes before the end, also if it has to wait", async () => {
+  const { pieces, client } = open();
+  const { socket, send } = client();
+  await turn();
+  send("1", "2", "3");
+  socket.push(null);
+  socket.read(0);
+  await once(socket, "end");
+  expect(pieces).toEqual(["1", "2", "3"]);
 });

@@ -14,44 +14,53 @@ export type Reader = {
 /** After reading has taken so many milliseconds, the rest waits for the next turn. */
 const SLICE_MS = 16;
 
-/** A piece that has come after the end of a slice. Its socket is paused, so the next piece of that client waits behind all others. */
-type Waiting = { readonly socket: Socket; readonly reader: Reader; readonly piece: Buffer };
-
 /** The slices are for all sockets together. */
 export class SlicedReading {
   readonly #now: () => number;
-  #waiting: Waiting[] = [];
+  /** Paused sockets whose data have come after the end of a slice, in that order. */
+  readonly #waiting = new Map<Socket, Reader>();
   #spentMs = 0;
+  #turn: NodeJS.Immediate | null = null;
 
   constructor(now: () => number = () => performance.now()) {
     this.#now = now;
   }
 
-  /** Gives `reader` the pieces of a socket, in order. The last one may come after the socket has closed. */
+  /** Gives `reader` the pieces of a socket, in order. */
   read(socket: Socket, reader: Reader): void {
     socket.on("data", (piece: Buffer) => {
+      const end = this.#sliceEnd();
       if (this.#spentMs < SLICE_MS) return this.#give(reader, piece);
-      socket.pause();
-      this.#waiting.push({ socket, reader, piece });
+      // Back in the socket, the piece comes before its end, and keeps it from reading much more.
+      socket.pause().unshift(piece);
+      this.#waiting.set(socket, reader);
+      end.ref();
     });
+  }
+
+  /** Unless it is `ref`ed, the slice ends with the next turn that comes anyway. */
+  #sliceEnd(): NodeJS.Immediate {
+    return (this.#turn ??= setImmediate(() => this.#nextSlice()).unref());
   }
 
   #give(reader: Reader, piece: Buffer): void {
     const begun = this.#now();
     reader.onPiece(piece);
     this.#spentMs += this.#now() - begun;
-    if (this.#spentMs >= SLICE_MS) setImmediate(() => this.#nextSlice());
   }
 
   #nextSlice(): void {
+    this.#turn = null;
     this.#spentMs = 0;
-    let given = 0;
-    for (const { socket, reader, piece } of this.#waiting) {
-      if (this.#spentMs >= SLICE_MS) break;
-      given += 1;
-      this.#give(reader, piece);
+    for (const [socket, reader] of this.#waiting) {
+      if (this.#spentMs >= SLICE_MS) {
+        this.#sliceEnd().ref();
+        return;
+      }
+      this.#waiting.delete(socket);
+      // This emits what the socket has. Further data wait behind those of the others.
+      socket.read();
       if (!reader.isFull()) socket.resume();
     }
-    this.#waiting = this.#waiting.slice(given);
   }
 }
