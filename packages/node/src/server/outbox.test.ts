@@ -1,6 +1,6 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { nodeId } from "@quorate/core";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { Outbox } from "./outbox.ts";
 
 const [lagging, other] = [nodeId("lagging"), nodeId("other")];
@@ -48,6 +48,14 @@ test("a member that lags does not delay another", () => {
   const { outbox, sent } = open();
   outbox.send(other, 1);
   expect(sent.at(-1)).toBe("other 1");
+  outbox.stop();
+});
+
+test("messages that wait don't depend on another event for their turn", () => {
+  const turns = vi.spyOn(globalThis, "setImmediate");
+  onTestFinished(() => turns.mockRestore());
+  const { outbox } = open();
+  expect(turns.mock.results.at(-1)?.value.hasRef()).toBe(true);
   outbox.stop();
 });
 

@@ -389,7 +389,8 @@ test("entries that take long to send leave in several turns", async () => {
   const result = { type: "matched", matchIndex };
   expect(store.receive(learner, { type: "appendEntriesReply", cluster: "c", term, round: 0, result })).toBe(true);
   await turn();
-  await Promise.all(["a", "b", "c"].map((key) => store.propose({ ...put(key), value: "v".repeat(600_000) })));
+  // No two of them fit into a message of Raft.
+  await Promise.all(["a", "b", "c"].map((key) => store.propose({ ...put(key), value: "v".repeat(200_000) })));
   await turn();
   expect(turns).toEqual([true, true, true]);
   store.stop();

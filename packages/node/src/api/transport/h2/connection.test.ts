@@ -4,8 +4,9 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import { createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
+import { setImmediate as turn } from "node:timers/promises";
 import fc from "fast-check";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { CODE } from "../../status.ts";
 import { framed } from "../frames.ts";
 import { openHttp2 } from "../http2.ts";
@@ -170,6 +171,22 @@ test("streams beyond the limit are refused, and calls still count after their st
   await new Promise((resolve) => setImmediate(resolve));
   client.write(headers(9, ECHO), data(9, hello));
   await demandEcho(client, 9);
+});
+
+test("requests of many clients that take long to read are read in several turns", async () => {
+  const many = await Promise.all(Array.from({ length: 8 }, () => greeted()));
+  const now = performance.now.bind(performance);
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 20 * later.length);
+  onTestFinished(() => clock.mockRestore());
+  for (const client of many) client.write(headers(1, LATER), data(1, hello));
+  let most = 0;
+  while (later.length < many.length) {
+    const before = later.length;
+    await turn();
+    most = Math.max(most, later.length - before);
+  }
+  // One slice may end, and the next one begin, between two looks.
+  expect(most).toBeLessThanOrEqual(2);
 });
 
 test("an answer that comes before the request is whole asks the client to stop, and the rest is ignored", async () => {

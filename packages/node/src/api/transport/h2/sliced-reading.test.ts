@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { SlicedReading } from "./sliced-reading.ts";
 
 /** Each piece takes 10 ms to read, so a slice has two. */
@@ -44,6 +44,20 @@ test("a few pieces in each turn never wait", async () => {
     await turn();
     send("1");
     expect(pieces).toHaveLength(count);
+  }
+});
+
+test("sockets that wait don't depend on another event for their turn", async () => {
+  const turns = vi.spyOn(globalThis, "setImmediate");
+  onTestFinished(() => turns.mockRestore());
+  const { pieces, client } = open();
+  const clients = Array.from({ length: 5 }, () => client());
+  await turn();
+  for (const { send } of clients) send("1");
+  for (const count of [2, 4]) {
+    expect(pieces).toHaveLength(count);
+    expect(turns.mock.results.at(-1)?.value.hasRef()).toBe(true);
+    await turn();
   }
 });
 
