@@ -175,10 +175,16 @@ test("streams beyond the limit are refused, and calls still count after their st
 
 test("requests of many clients that take long to read are read in several turns", async () => {
   const many = await Promise.all(Array.from({ length: 8 }, () => greeted()));
+  // The requests only arrive together if all connections are ready, and none delays what it sends.
+  for (const client of many) {
+    client.socket.setNoDelay(true);
+    client.write(headers(1, ECHO), data(1, hello));
+    await demandEcho(client, 1);
+  }
   const now = performance.now.bind(performance);
   const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 20 * later.length);
   onTestFinished(() => clock.mockRestore());
-  for (const client of many) client.write(headers(1, LATER), data(1, hello));
+  for (const client of many) client.write(headers(3, LATER), data(3, hello));
   let most = 0;
   while (later.length < many.length) {
     const before = later.length;
