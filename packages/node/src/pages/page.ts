@@ -41,6 +41,13 @@ export type StoredRuns = {
   onReplaced(): void;
 };
 
+/** Keeps count of the pages that wait to be written. */
+export type WriteQueue = {
+  onQueued(bytes: number): void;
+  /** Called when a changed page takes the place of one of them. */
+  onReplaced(bytes: number): void;
+};
+
 export class Page<T, K> {
   /** The first keys of the runs. */
   readonly firsts: readonly K[];
@@ -51,6 +58,7 @@ export class Page<T, K> {
   #parts: Parts<T> | null;
   #stored: StoredRuns | null;
   #isReplaced = false;
+  #queue: WriteQueue | null = null;
 
   private constructor(
     firsts: readonly K[],
@@ -129,6 +137,15 @@ export class Page<T, K> {
   onReplaced(): void {
     this.#isReplaced = true;
     this.#stored?.onReplaced();
+    this.#queue?.onReplaced(this.bytes);
+  }
+
+  /** Called when the page is to be written. Several writes may include it, but it counts once. */
+  enter(queue: WriteQueue): void {
+    if (this.#queue === queue) return;
+    this.#queue = queue;
+    queue.onQueued(this.bytes);
+    if (this.#isReplaced) queue.onReplaced(this.bytes);
   }
 
   /** Called when a page that was found on the disk turns out to belong to a tree that is seldom read. */
@@ -145,6 +162,7 @@ export class Page<T, K> {
   onStored(stored: StoredRuns): void {
     this.#stored = stored;
     this.#parts = null;
+    this.#queue = null;
   }
 }
 

@@ -17,6 +17,7 @@ import type { PlainPage } from "../pages/page.ts";
 import { crashed, inFolder, open } from "./harness.ts";
 import type { Durable } from "./harness.ts";
 import { readContents } from "./contents.ts";
+import { PageStore } from "./page-store.ts";
 
 const STATE: Durable = { head: 1, entries: log.append(log.emptyLog<Plain>(), ["a", "b", "c"]), snapshot: null };
 
@@ -229,9 +230,8 @@ test("while many pages are written, others may change by half of what is on the 
     const changing = pages("a", 4_000);
     await storage.storeChunks(changing);
     const storing = storage.storeChunks(pages("b", 4_000));
-    await turn();
-    expect(storage.room(4_000 * 20 * 100 + 1, 0)).toBe(null);
     expect(storage.room(4_000 * 20 * 100 + 1, 1)).not.toBe(null);
+    expect(storage.room(4_000 * 20 * 100 + 1, 0)).toBe(null);
     let [portions, changed] = [0, 0];
     for (let next = storage.room(0, 0); next !== null; next = storage.room(0, 0)) {
       await next;
@@ -249,6 +249,37 @@ test("while many pages are written, others may change by half of what is on the 
     await storing;
     await storage.close();
   }));
+
+test("a write does not wait until all unused pages are removed, and removes some with each portion", async () => {
+  const commits: { puts: number; removes: number }[] = [];
+  let id = 0;
+  let release = (): void => undefined;
+  const held = new Promise<void>((resolve) => (release = resolve));
+  const store = new PageStore({
+    directory: "none",
+    cacheBytes: 0,
+    nextId: () => (id += 1),
+    read: () => null,
+    commit: async (operations) => {
+      const puts = operations.filter(({ type }) => type === "put").length;
+      commits.push({ puts, removes: operations.length - puts });
+      await held;
+    },
+  });
+  for (let at = 0; at < 5_000; at++) store.found((id += 1), { firsts: [], count: 0, bytes: 0, encodedBytes: 0 });
+  await expect.poll(() => (collectGarbage(), commits.length)).toBe(1);
+  const storing = store.store(pages("a", 1_000));
+  release();
+  await storing;
+  await expect.poll(() => commits.reduce((sum, { removes }) => sum + removes, 0)).toBe(5_000);
+  await store.close();
+  expect(commits.slice(0, 4).map(({ puts, removes }) => [puts > 0, removes])).toEqual([
+    [false, 500],
+    [true, 500],
+    [true, 500],
+    [true, 500],
+  ]);
+});
 
 test("chunks left by a crash are removed at the next start", () =>
   inFolder(async (directory) => {

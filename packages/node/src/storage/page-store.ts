@@ -12,6 +12,7 @@ import type { Plain } from "@quorate/core";
 import { itemsOf } from "../codec.ts";
 import { Page } from "../pages/page.ts";
 import type { Parts, StoredRuns } from "../pages/page.ts";
+import { Backlog } from "./backlog.ts";
 import type { Operation } from "./database.ts";
 import { corrupt } from "./error.ts";
 import { PageCache } from "./page-cache.ts";
@@ -35,19 +36,16 @@ export type PageStoreOptions = {
 const TURN_MS = 2;
 /** The number of bytes to write at once. Writes of the journal wait for the disk while it takes a portion. */
 const PORTION_BYTES = 1024 * 1024;
-const PORTION_REMOVED = 2_000;
+/** The number of unused records to remove at once: alone, or with a portion, since writes may follow one another for hours. */
+const PORTION_REMOVED = 500;
 /** The number of chunks of a list to look at in one turn, which takes less than a millisecond. */
 const TURN_CHUNKS = 8_192;
-/**
- * During a write that is too large, others may change by this share of what it has stored. With all of it, the next write would be as
- * large, and every page that changes before it is stored would make it larger: in the end, all data would be in memory.
- */
-const CHANGED_SHARE = 1 / 2;
 
-/** A record to write, and what to do once it is on the disk. */
-type Sealed = { readonly key: Buffer; readonly bytes: Buffer; readonly onStored: () => void };
+/** A record to write, its size in the backlog, and what to do once it is on the disk. */
+type Sealed = { readonly key: Buffer; readonly bytes: Buffer; readonly queued: number; readonly onStored: () => void };
 
 export class PageStore {
+  readonly backlog: Backlog = new Backlog();
   readonly #options: PageStoreOptions;
   readonly #cache: PageCache;
   readonly #registry = new FinalizationRegistry<StoredPage>((page) => {
@@ -64,35 +62,11 @@ export class PageStore {
   readonly #numbers = new WeakMap<readonly Plain[], readonly number[]>();
   readonly #unused = new UnusedRecords();
   #isClosed = false;
-  /** The size of stored pages that were replaced since pages were last written. */
-  #changedBytes = 0;
-  /** The size of pages that the current write has not stored yet. */
-  #leftBytes = 0;
-  /** The size of those that it has stored. Null if nothing is being written. */
-  #writtenBytes: number | null = null;
-  /** Callers that wait for the next portion. */
-  #onPortion: (() => void)[] = [];
+  #isRemoving = false;
 
   constructor(options: PageStoreOptions) {
     this.#options = options;
     this.#cache = new PageCache(options.cacheBytes);
-  }
-
-  /** The approximate size of replaced pages in memory that are not on the disk yet, without new data. */
-  get changedBytes(): number {
-    return this.#changedBytes;
-  }
-
-  /**
-   * While pages are being written, others change. Null if they may: less than `bytesMax` is not on the disk, or the write has stored
-   * much more than has changed since it began. `added` is the size of new data since then. Otherwise resolves once another portion is
-   * on the disk.
-   */
-  room(bytesMax: number, added: number): Promise<void> | null {
-    if (this.#writtenBytes === null) return null;
-    const changed = this.#changedBytes + added;
-    if (changed + this.#leftBytes < bytesMax || changed < this.#writtenBytes * CHANGED_SHARE) return null;
-    return new Promise((resolve) => this.#onPortion.push(resolve));
   }
 
   /** A page that was found in the database. */
@@ -116,6 +90,7 @@ export class PageStore {
   async store(chunks: readonly Plain[]): Promise<void> {
     // A write of the log calls this with chunks that are there already, and must not wait while others are written for seconds.
     if (this.#numbers.has(chunks)) return;
+    const { mark } = this.backlog;
     // The caller has probably made the list in this turn, which took long enough.
     if (chunks.length > TURN_CHUNKS) await turn();
     // oxlint-disable-next-line unicorn/no-new-array -- takes the memory at once
@@ -129,7 +104,8 @@ export class PageStore {
         else numbers[at] = id;
       }
     }
-    if (missing.length > 0) await this.#next(() => this.#storeCounted(missing.map(({ chunk }) => chunk)));
+    const unwritten = missing.map(({ chunk }) => chunk);
+    if (unwritten.length > 0) await this.#write(unwritten, mark);
     for (const { at, chunk } of missing) numbers[at] = this.#storedIdOf(chunk);
     this.#numbers.set(chunks, numbers);
   }
@@ -138,7 +114,9 @@ export class PageStore {
   remove({ chunks, pages }: ChunksAndPages): Promise<void> {
     for (const id of chunks) this.#unused.addChunk(id);
     for (const id of pages) this.#unused.addPage(id);
-    return this.#next(() => this.#removeAll(this.#unused.take(PORTION_REMOVED)));
+    return this.#next(async () => {
+      while (this.#canRemove()) await this.#removePortion();
+    });
   }
 
   /** The numbers of the chunks in this database. All have to be on the disk. */
@@ -185,7 +163,7 @@ export class PageStore {
 
   /** For `StoredPage`. */
   onReplaced(page: StoredPage): void {
-    this.#changedBytes += page.encodedBytes;
+    this.backlog.onReplaced(page.encodedBytes);
     // Only earlier states have the page now. If one of them is read, the page comes from the disk.
     this.#cache.forget(page);
   }
@@ -217,49 +195,43 @@ export class PageStore {
     return done;
   }
 
-  async #storeCounted(chunks: readonly Plain[]): Promise<void> {
-    for (const chunk of chunks) if (chunk instanceof Page && this.#idOf(chunk) === null) this.#leftBytes += chunk.bytes;
-    this.#writtenBytes = 0;
+  /** The chunks have all changes up to `mark` of the backlog. */
+  async #write(chunks: readonly Plain[], mark: number): Promise<void> {
+    for (const chunk of chunks) if (chunk instanceof Page && this.#idOf(chunk) === null) chunk.enter(this.backlog);
+    this.backlog.onBegun(mark);
     try {
-      await this.#storeAll(chunks);
+      await this.#next(() => this.#storeAll(chunks));
     } finally {
-      this.#writtenBytes = null;
-      this.#leftBytes = 0;
-      this.#tellPortion();
+      this.backlog.onEnded();
     }
-  }
-
-  #tellPortion(): void {
-    for (const tell of this.#onPortion.splice(0)) tell();
   }
 
   async #storeAll(chunks: readonly Plain[]): Promise<void> {
     let portion: Sealed[] = [];
-    let [bytes, isFirst] = [0, true];
+    let bytes = 0;
     let turnEnd = performance.now() + TURN_MS;
-    const commit = async (): Promise<void> => {
-      const written = portion;
-      [portion, bytes] = [[], 0];
-      await this.#options.commit(written.map(({ key, bytes: of }) => ({ type: "put", key, bytes: of })));
-      this.#room.clear();
-      for (const { onStored } of written) onStored();
-      this.#tellPortion();
-    };
     for (const chunk of chunks) {
       if (this.#idOf(chunk) !== null) continue;
       this.#demandOpen();
-      // Later changes are for the next time.
-      if (isFirst) this.#changedBytes = 0;
-      isFirst = false;
       const sealed = chunk instanceof Page ? this.#sealPage(chunk) : this.#sealPlain(chunk);
       portion.push(sealed);
       bytes += sealed.bytes.length;
-      if (bytes >= PORTION_BYTES) await commit();
-      else if (performance.now() >= turnEnd) await turn();
+      if (bytes >= PORTION_BYTES) {
+        await this.#commit(portion);
+        [portion, bytes] = [[], 0];
+      } else if (performance.now() >= turnEnd) await turn();
       else continue;
       turnEnd = performance.now() + TURN_MS;
     }
-    if (portion.length > 0) await commit();
+    if (portion.length > 0) await this.#commit(portion);
+  }
+
+  async #commit(portion: readonly Sealed[]): Promise<void> {
+    const puts = portion.map(({ key, bytes }): Operation => ({ type: "put", key, bytes }));
+    await this.#options.commit([...puts, ...this.#removals()]);
+    this.#room.clear();
+    for (const { onStored } of portion) onStored();
+    this.backlog.onPortion(portion.reduce((sum, { queued }) => sum + queued, 0));
   }
 
   #sealPage(page: Page<Plain, Plain>): Sealed {
@@ -268,20 +240,18 @@ export class PageStore {
     const { record, encodedBytes } = sealPage(key, page, (size) => this.#room.allocate(size));
     const stored = new StoredPage(this, id, encodedBytes, memoryOf(page));
     const onStored = (): void => {
-      this.#leftBytes -= page.bytes;
-      this.#writtenBytes = (this.#writtenBytes ?? 0) + encodedBytes;
       // Those that come from a file were not in memory.
       if (page.stored === null && !page.isSeldomRead && !page.isReplaced) this.#cache.addWritten(stored, page.parts);
       page.onStored(stored);
       this.#registry.register(page, stored);
     };
-    return { key, bytes: record, onStored };
+    return { key, bytes: record, queued: page.bytes, onStored };
   }
 
   #sealPlain(chunk: Plain): Sealed {
     const id = this.#options.nextId();
     const key = chunkKey(id);
-    return { key, bytes: seal(key, chunk), onStored: () => this.#plain.add(chunk, id) };
+    return { key, bytes: seal(key, chunk), queued: 0, onStored: () => this.#plain.add(chunk, id) };
   }
 
   #onUnreferenced(page: StoredPage): void {
@@ -290,20 +260,32 @@ export class PageStore {
     this.#removeUnused();
   }
 
+  /** Removes one portion at a time, so that writes can come in between. */
   #removeUnused(): void {
-    // Many records usually become unused at once.
-    if (this.#isClosed || this.#unused.count > 1) return;
-    this.#next(() => this.#removeAll(this.#unused.take(PORTION_REMOVED))).catch(() => {
-      // The next write fails as well, and reports the error.
-    });
+    if (this.#isRemoving || !this.#canRemove()) return;
+    this.#isRemoving = true;
+    this.#next(() => this.#removePortion()).then(
+      () => {
+        this.#isRemoving = false;
+        this.#removeUnused();
+      },
+      () => {
+        // The next write fails as well, and reports the error.
+      },
+    );
   }
 
   /** Records that remain when the directory is closed are removed at the next start. */
-  async #removeAll(portions: Iterable<readonly Buffer[]>): Promise<void> {
-    for (const keys of portions) {
-      if (this.#isClosed) return;
-      await this.#options.commit(keys.map((key) => ({ type: "remove", key })));
-    }
+  #canRemove(): boolean {
+    return !this.#isClosed && this.#unused.count > 0;
+  }
+
+  async #removePortion(): Promise<void> {
+    if (this.#canRemove()) await this.#options.commit(this.#removals());
+  }
+
+  #removals(): readonly Operation[] {
+    return this.#unused.take(PORTION_REMOVED).map((key) => ({ type: "remove", key }));
   }
 }
 

@@ -181,9 +181,9 @@ async function start<D>(
     storeChunks: (chunks) => pages.store(chunks),
     save: ({ applied, chunks }) => (saving = save(applied, chunks)),
     get changedBytes() {
-      return pages.changedBytes;
+      return pages.backlog.changedBytes;
     },
-    room: (bytesMax, added) => pages.room(bytesMax, added),
+    room: (bytesMax, added) => pages.backlog.room(bytesMax, added),
     size: () => sizeOf(directory),
     close: () => (ending ??= end()),
   };

@@ -10,36 +10,50 @@ export type ChunksAndPages = { readonly chunks: readonly number[]; readonly page
 export class UnusedRecords {
   #chunks: number[] = [];
   #pages: number[] = [];
+  /** The keys of those that came earlier, in order. */
+  #sorted: Iterator<Buffer, void> | null = null;
+  #count = 0;
 
   get count(): number {
-    return this.#chunks.length + this.#pages.length;
+    return this.#count;
   }
 
   addChunk(id: number): void {
     this.#chunks.push(id);
+    this.#count += 1;
   }
 
   addPage(id: number): void {
     this.#pages.push(id);
+    this.#count += 1;
   }
 
-  /** Takes all. Returns their keys in order, at most `size` at once, so that each transaction changes as few of LMDB's pages as possible. */
-  take(size: number): Iterable<readonly Buffer[]> {
-    const [chunks, pages] = [this.#chunks, this.#pages];
-    [this.#chunks, this.#pages] = [[], []];
-    return portionsOf(size, [
-      { ids: chunks, keyOf: chunkKey },
-      { ids: pages, keyOf: pageKey },
+  /** Takes the keys of at most `size`. They come in order, so that each transaction changes as few of LMDB's pages as possible. */
+  take(size: number): readonly Buffer[] {
+    const keys: Buffer[] = [];
+    while (keys.length < Math.min(size, this.#count)) {
+      const next = this.#sorted?.next();
+      if (next?.done === false) keys.push(next.value);
+      else this.#sort();
+    }
+    this.#count -= keys.length;
+    return keys;
+  }
+
+  #sort(): void {
+    this.#sorted = keysOf([
+      { ids: this.#chunks, keyOf: chunkKey },
+      { ids: this.#pages, keyOf: pageKey },
     ]);
+    [this.#chunks, this.#pages] = [[], []];
   }
 }
 
 type Kind = { readonly ids: readonly number[]; readonly keyOf: (id: number) => Buffer };
 
-function* portionsOf(size: number, kinds: readonly Kind[]): Generator<readonly Buffer[], void> {
+function* keysOf(kinds: readonly Kind[]): Generator<Buffer, void> {
   for (const { ids, keyOf } of kinds) {
     // The numbers of a typed array are sorted without calling a function for each comparison.
-    const sorted = Float64Array.from(ids).sort();
-    for (let at = 0; at < sorted.length; at += size) yield Array.from(sorted.subarray(at, at + size), keyOf);
+    for (const id of Float64Array.from(ids).sort()) yield keyOf(id);
   }
 }
