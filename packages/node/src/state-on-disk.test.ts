@@ -1,8 +1,9 @@
 /** A member's store is on its disk: a start opens it, and unused pages are removed. */
 
+import { Server } from "node:net";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { crashed } from "./storage/harness.ts";
 import { readContents } from "./storage/contents.ts";
 import type { Contents } from "./storage/contents.ts";
@@ -14,6 +15,7 @@ import { valueAt } from "./testing/reads.ts";
 let cluster: LocalCluster;
 
 afterEach(async () => {
+  vi.restoreAllMocks();
   await cluster.close();
 });
 
@@ -63,14 +65,17 @@ test("a start that takes many turns to apply its log opens the port for clients 
   const keys = Array.from({ length: 60 }, (_, at) => `key ${at}`);
   await Promise.all(keys.map((key) => cluster.write("m1", key, "a")));
   await cluster.stop("m1");
-  let puts = 0;
+  const listen = vi.spyOn(Server.prototype, "listen");
+  const port = Number(new URL(cluster.optionsOf("m1").listenClientUrls[0] ?? "").port);
+  const isOpen = (): boolean => listen.mock.calls.some(([given]: readonly unknown[]) => given === port);
+  const openAtPuts: boolean[] = [];
   cluster.onApplied = (_, { type }) => {
-    if (type === "put") puts += 1;
+    if (type === "put") openAtPuts.push(isOpen());
     // Longer than a slice. A single member elects itself meanwhile.
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);
   };
   const again = await cluster.run("m1");
-  expect(puts).toBeGreaterThanOrEqual(keys.length);
+  expect([new Set(openAtPuts), isOpen()]).toEqual([new Set([false]), true]);
   expect(keyCountOf(again.member.store())).toBe(keys.length);
 });
 

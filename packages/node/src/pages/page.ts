@@ -37,8 +37,8 @@ export type StoredRuns = {
   /** The entries in the codec's encoding, only until another page is read, and the number of bytes. */
   encoded(): Uint8Array;
   readonly encodedBytes: number;
-  /** Called when a changed page takes the place of this one. */
-  onReplaced(): void;
+  /** Called when a changed page takes the place of this one, which has this size. */
+  onReplaced(bytes: number): void;
 };
 
 /** Keeps count of the pages that wait to be written. */
@@ -136,7 +136,7 @@ export class Page<T, K> {
   /** Called when a changed page takes the place of this one. */
   onReplaced(): void {
     this.#isReplaced = true;
-    this.#stored?.onReplaced();
+    this.#stored?.onReplaced(this.bytes);
     this.#queue?.onReplaced(this.bytes);
   }
 

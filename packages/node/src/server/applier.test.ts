@@ -247,19 +247,21 @@ test("some commands wait while too much of that work is left", async () => {
   subject.stop();
 });
 
-test("a command waits until there is room for its changes", async () => {
+test("a command waits until there is room for its changes, however many portions that takes", async () => {
   const portions: (() => void)[] = [];
-  const room = (): Promise<void> => new Promise((resolve) => portions.push(resolve));
+  let written = 0;
+  // Each command changes two portions.
+  const room = (): Promise<void> | null =>
+    written >= 2 * subject.replica.state.length ? null : new Promise((resolve) => portions.push(resolve));
   const { subject } = applier(0, undefined, undefined, { room });
   for (const index of [1, 2, 3]) subject.add(deliver(index));
-  for (const applied of [1, 2, 3]) {
-    subject.run();
+  subject.run();
+  for (const applied of [1, 1, 2, 2, 3]) {
     await turn();
     expect(subject.replica.state).toHaveLength(applied);
+    written += 1;
     portions.shift()?.();
-    await turn();
   }
-  expect(subject.replica.state).toEqual([1, 2, 3]);
 });
 
 test("reads do not wait for that room", () => {

@@ -26,7 +26,7 @@ export type ApplierOptions<M extends MachineSignature> = {
   readonly isAwaited: () => boolean;
   /** Whether a delivered value has to wait, since too much of this work is left. */
   readonly hasToWait: (state: M["state"], delivered: Plain) => boolean;
-  /** Called after each command. If it returns a promise, the next one has to wait until that resolves. */
+  /** Called after each command. If it returns a promise, the next one has to wait until that resolves and a new call returns none. */
   readonly room: () => Promise<void> | null;
   /**
    * Called after each of these steps. If it returns a promise, the rest has to wait until that resolves: changes take memory until
@@ -230,6 +230,9 @@ export class Applier<M extends MachineSignature> {
     this.#isFull = true;
     void until.then(() => {
       this.#isFull = false;
+      if (this.#isStopped) return;
+      // The last command may have changed more than the disk has taken since.
+      this.#waitForRoom();
       this.run();
     });
   }

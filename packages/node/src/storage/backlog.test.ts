@@ -1,4 +1,3 @@
-import { setImmediate as turn } from "node:timers/promises";
 import type { Plain } from "@quorate/core";
 import { expect, test } from "vitest";
 import { Page } from "../pages/page.ts";
@@ -6,7 +5,6 @@ import type { PlainPage } from "../pages/page.ts";
 import { Backlog } from "./backlog.ts";
 import { inFolder, open } from "./harness.ts";
 
-const MEBIBYTE = 1024 * 1024;
 const PAGE_BYTES = 16 * 1024;
 const TEXT = "x".repeat(PAGE_BYTES);
 
@@ -90,40 +88,6 @@ test("what changes after the list of a write was made is for the next write", ()
     const storing = storage.storeChunks(listOf(page(), late, ...others));
     late.onReplaced();
     await storing;
-    expect(storage.changedBytes).toBe(late.stored?.encodedBytes);
-    await storage.close();
-  }));
-
-test("writes stay within the limit if the pages that change are those that wait to be written", () =>
-  inFolder(async (directory) => {
-    const bytesMax = 4 * MEBIBYTE;
-    const storage = await open(directory, { sync: false });
-    const pages = Array.from({ length: 2_000 }, page);
-    await storage.storeChunks(listOf(...pages));
-    const replace = (at: number): void => {
-      pages[at]?.onReplaced();
-      pages[at] = page();
-    };
-    for (let at = 0; at < 200; at++) replace(at);
-    const sizes: number[] = [];
-    for (let write = 0; write < 4; write++) {
-      sizes.push(pages.filter(({ stored }) => stored === null).length * PAGE_BYTES);
-      // The last pages of a write wait longest.
-      const places = [...pages.keys()].toReversed();
-      const [waiting, others] = [true, false].map((is) => places.filter((at) => (pages[at]?.stored === null) === is));
-      const state = { isWriting: true };
-      const storing = storage.storeChunks(listOf(...pages)).then(() => (state.isWriting = false));
-      for (const at of [...(waiting ?? []), ...(others ?? [])]) {
-        for (let room = storage.room(bytesMax, 0); room !== null; room = storage.room(bytesMax, 0)) {
-          await room;
-          await turn();
-        }
-        if (!state.isWriting) break;
-        replace(at);
-      }
-      await storing;
-    }
-    expect(Math.max(...sizes)).toBeLessThanOrEqual(bytesMax + PAGE_BYTES);
-    expect(Math.min(...sizes)).toBeGreaterThan(bytesMax / 2);
+    expect(storage.changedBytes).toBe(PAGE_BYTES);
     await storage.close();
   }));

@@ -1,6 +1,8 @@
 /**
  * Counts the pages that are in memory alone, and limits them. While one state is written, commands change pages for the next write. If
  * they did so faster than the disk takes pages, each write would be larger than the last, and in the end all data would be in memory.
+ *
+ * All sizes are the `bytes` of pages. Small entries take far fewer on the disk, so the two must not be mixed.
  */
 
 import type { WriteQueue } from "../pages/page.ts";
@@ -9,8 +11,9 @@ import type { WriteQueue } from "../pages/page.ts";
 const CHANGED_SHARE = 1 / 2;
 
 export class Backlog implements WriteQueue {
-  /** The size of all pages that were replaced after they were queued for the disk, and of those among them before the latest write. */
+  /** The size of all stored or queued pages that were ever replaced. */
   #replacedBytes = 0;
+  /** The part of it whose changes are in a write already. */
   #coveredBytes = 0;
   /** The size of queued pages. */
   #leftBytes = 0;

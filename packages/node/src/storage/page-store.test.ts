@@ -266,8 +266,7 @@ test("a write does not wait until all unused pages are removed, and removes some
       await held;
     },
   });
-  for (let at = 0; at < 5_000; at++) store.found((id += 1), { firsts: [], count: 0, bytes: 0, encodedBytes: 0 });
-  await expect.poll(() => (collectGarbage(), commits.length)).toBe(1);
+  store.remove({ chunks: [], pages: Array.from({ length: 5_000 }, () => (id += 1)) });
   const storing = store.store(pages("a", 1_000));
   release();
   await storing;
@@ -292,7 +291,7 @@ test("chunks left by a crash are removed at the next start", () =>
     await storage.close();
     const again = await open(copy);
     expect(countsIn(copy, "left")).toEqual([103, 2]);
-    // Unused chunks are removed before others are written.
+    // The first portion of unused chunks is removed before others are written.
     await again.storeChunks([page("c")]);
     expect(countsIn(copy, "clean")).toEqual([4, 0]);
     expect(again.checkpoint?.chunks.map(contentOf)).toEqual(kept.map(contentOf));

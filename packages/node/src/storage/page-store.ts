@@ -111,12 +111,10 @@ export class PageStore {
   }
 
   /** Removes records that are in no list. */
-  remove({ chunks, pages }: ChunksAndPages): Promise<void> {
+  remove({ chunks, pages }: ChunksAndPages): void {
     for (const id of chunks) this.#unused.addChunk(id);
     for (const id of pages) this.#unused.addPage(id);
-    return this.#next(async () => {
-      while (this.#canRemove()) await this.#removePortion();
-    });
+    this.#removeUnused();
   }
 
   /** The numbers of the chunks in this database. All have to be on the disk. */
@@ -162,8 +160,8 @@ export class PageStore {
   }
 
   /** For `StoredPage`. */
-  onReplaced(page: StoredPage): void {
-    this.backlog.onReplaced(page.encodedBytes);
+  onReplaced(page: StoredPage, bytes: number): void {
+    this.backlog.onReplaced(bytes);
     // Only earlier states have the page now. If one of them is read, the page comes from the disk.
     this.#cache.forget(page);
   }
@@ -344,7 +342,7 @@ class StoredPage implements StoredRuns, CachedRuns {
     return this.#store.encodedOf(this);
   }
 
-  onReplaced(): void {
-    this.#store.onReplaced(this);
+  onReplaced(bytes: number): void {
+    this.#store.onReplaced(this, bytes);
   }
 }

@@ -123,7 +123,7 @@ async function start<D>(
   const opened = await JournaledDatabase.open(directory, database, sync, contents?.journals ?? null, marker);
   journaled = opened;
   // Chunks left by a crash.
-  void pages.remove(found.unlisted).catch(() => undefined);
+  pages.remove(found.unlisted);
   const committed = contents?.written?.head.committed ?? 0;
   /** The highest index known to be committed, and the one on the disk. */
   let [known, settled] = [committed, committed];
