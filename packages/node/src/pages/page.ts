@@ -37,7 +37,7 @@ export type StoredRuns = {
   /** The entries in the codec's encoding, only until another page is read, and the number of bytes. */
   encoded(): Uint8Array;
   readonly encodedBytes: number;
-  /** Called when a changed page takes the place of this one, which has this size. */
+  /** Called when a changed page takes the place of this one, which has these `diskBytes`. */
   onReplaced(bytes: number): void;
 };
 
@@ -47,6 +47,14 @@ export type WriteQueue = {
   /** Called when a changed page takes the place of one of them. */
   onReplaced(bytes: number): void;
 };
+
+/** `bytes` has 64 for the numbers and field names of each entry. The codec needs about so many fewer. */
+const SPARED_BYTES = 40;
+
+/** The approximate size on a disk of a page, or of a tree of them. */
+export function diskBytesOf({ count, bytes }: { readonly count: number; readonly bytes: number }): number {
+  return Math.max(count, bytes - SPARED_BYTES * count);
+}
 
 export class Page<T, K> {
   /** The first keys of the runs. */
@@ -112,6 +120,11 @@ export class Page<T, K> {
     return runsOf(this.parts);
   }
 
+  /** The approximate size on a disk. It is the same before and after the page is written. */
+  get diskBytes(): number {
+    return diskBytesOf(this);
+  }
+
   /** Whether all entries are in memory, and decoded. */
   get isDecoded(): boolean {
     return (this.#parts ?? this.#stored?.runs)?.every(isDecoded) ?? false;
@@ -136,16 +149,16 @@ export class Page<T, K> {
   /** Called when a changed page takes the place of this one. */
   onReplaced(): void {
     this.#isReplaced = true;
-    this.#stored?.onReplaced(this.bytes);
-    this.#queue?.onReplaced(this.bytes);
+    this.#stored?.onReplaced(this.diskBytes);
+    this.#queue?.onReplaced(this.diskBytes);
   }
 
   /** Called when the page is to be written. Several writes may include it, but it counts once. */
   enter(queue: WriteQueue): void {
     if (this.#queue === queue) return;
     this.#queue = queue;
-    queue.onQueued(this.bytes);
-    if (this.#isReplaced) queue.onReplaced(this.bytes);
+    queue.onQueued(this.diskBytes);
+    if (this.#isReplaced) queue.onReplaced(this.diskBytes);
   }
 
   /** Called when a page that was found on the disk turns out to belong to a tree that is seldom read. */

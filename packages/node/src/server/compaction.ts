@@ -16,7 +16,7 @@ export type CompactionLimits = {
   readonly bytes: number;
   /** The share of both that stays in the log. */
   readonly kept: number;
-  /** The number of changed bytes after which pages are always saved, since they take memory until then. */
+  /** The number of changed bytes after which pages are saved, since they take memory until then. */
   readonly changedBytes: number;
 };
 
@@ -87,12 +87,16 @@ export class Compaction {
     this.#applied = { ...this.#applied, changes: this.#applied.changes + changed };
   }
 
-  /** Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. */
-  isDue(now: number, changedBytes: number, isAlone = false): boolean {
+  /**
+   * Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. A small state
+   * need not be saved because of their memory.
+   */
+  isDue(now: number, changedBytes: number, isAlone = false, isSmall = false): boolean {
     const { commands: commandsMax, bytes: bytesMax, kept, changedBytes: changedMax } = this.#limits;
     const { commands, bytes, changes } = this.#since(this.#saved);
     if (commands === 0) return false;
-    if (changedBytes >= changedMax || commands >= commandsMax || bytes >= bytesMax * kept) return true;
+    if (changedBytes >= changedMax && !isSmall) return true;
+    if (commands >= commandsMax || bytes >= bytesMax * kept) return true;
     if (now - this.#appliedAt >= IDLE_MS && changes >= IDLE_CHANGES_MIN) return true;
     if (changedBytes > changes * BYTES_PER_CHANGE) return false;
     if (changes >= Math.min(CHANGES_MIN, commandsMax * kept)) return true;

@@ -20,6 +20,7 @@ import { Shell } from "../shell/shell.ts";
 import {
   archivedBetween,
   changesBetween,
+  diskSizeOf,
   isCrowdedFor,
   isSwept,
   membersOf,
@@ -475,10 +476,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const followers = this.followers();
     const cut = this.#saver.cut(followers);
     if (cut !== null) this.#request({ type: "compact", index: cut.applied, chunks: cut.chunks });
-    this.#saver.saveIfDue(() => {
-      const { applied, state } = this.#applier.replica;
-      return { applied, chunks: machine.toChunks(state) };
-    }, followers);
+    const { applied, state } = this.#applier.replica;
+    this.#saver.saveIfDue(() => ({ applied, chunks: machine.toChunks(state) }), followers, diskSizeOf(state.machine));
   }
 
   #onTurn(state: State<TotalOrderView<S>>): void {

@@ -138,3 +138,14 @@ test("only a leader without followers saves a light load, and waits twenty times
   expect(await savesWith([])).toEqual([500, 2_602, 4_704]);
   expect(await savesWith(null)).toEqual([]);
 });
+
+test("changed pages are a reason to save only if the state is larger than what may be unsaved", () => {
+  const isSaved = (stateBytes: number): boolean => {
+    const { saver } = busy();
+    let isAsked = false;
+    saver.onApplied("put");
+    saver.saveIfDue(() => ((isAsked = true), { applied: 1, chunks: [] }), null, stateBytes);
+    return isAsked;
+  };
+  expect([2 * LIMIT - 1, 2 * LIMIT].map(isSaved)).toEqual([false, true]);
+});

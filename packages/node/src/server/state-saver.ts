@@ -119,11 +119,18 @@ export class StateSaver {
     return this.#compaction.next(needed, followers?.length === 0);
   }
 
-  /** Saves the present state, if it is time. `followers` is as for `cut`. */
-  saveIfDue(present: () => Checkpoint, followers: readonly Follower[] | null = null): void {
-    const { storage, clock, onFailure } = this.#options;
+  /** Saves the present state, if it is time. `followers` is as for `cut`, and `stateBytes` is the size of all its pages. */
+  saveIfDue(
+    present: () => Checkpoint,
+    followers: readonly Follower[] | null = null,
+    stateBytes: number = Infinity,
+  ): void {
+    const { storage, limits, clock, onFailure } = this.#options;
     const begun = clock.now();
-    if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes, followers?.length === 0)) return;
+    // If all pages may be unsaved, memory is no reason to save. With random writes, the same pages would be written again and again.
+    const isSmall = stateBytes < limits.changedBytes * UNSAVED_TIMES;
+    if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes, followers?.length === 0, isSmall))
+      return;
     this.#isSaving = true;
     const checkpoint = present();
     const mark = this.#compaction.mark(checkpoint);

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { Page } from "../pages/page.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { PageStore } from "../storage/page-store.ts";
-import { pagesOf, storeMachine as machine } from "../store/index.ts";
+import { diskSizeOf, pagesOf, storeMachine as machine } from "../store/index.ts";
 import { put, txn } from "../store/testing/requests.ts";
 import { Applier } from "./applier.ts";
 import { StateSaver } from "./state-saver.ts";
@@ -34,7 +34,7 @@ function slowPages(): PageStore {
 }
 
 function unsavedIn(chunks: readonly Plain[]): number {
-  return chunks.reduce<number>((sum, of) => sum + (of instanceof Page && of.stored === null ? of.bytes : 0), 0);
+  return chunks.reduce<number>((sum, of) => sum + (of instanceof Page && of.stored === null ? of.diskBytes : 0), 0);
 }
 
 type Load = { readonly keys: number; readonly value: string; readonly together: number };
@@ -101,11 +101,29 @@ async function savesUnder({ keys, value, together }: Load): Promise<readonly num
   return sizes;
 }
 
+test.each([0, 100, 1_000])(
+  "the limit counts about what the disk has to take, with values of %i bytes",
+  async (length) => {
+    const pages = slowPages();
+    let state = machine.initial;
+    for (let at = 0; at < 2_000; at++) state = machine.apply(state, put(`key ${at}`, "v".repeat(length)), 0).state;
+    await pages.store(pagesOf(state));
+    let encodedBytes = 0;
+    for (const page of pagesOf(state)) {
+      if (!(page instanceof Page)) continue;
+      encodedBytes += page.stored?.encodedBytes ?? 0;
+      page.onReplaced();
+    }
+    expect(diskSizeOf(state)).toBe(pages.backlog.changedBytes);
+    expect(pages.backlog.changedBytes / encodedBytes).toBeGreaterThan(0.9);
+    expect(pages.backlog.changedBytes / encodedBytes).toBeLessThan(1.4);
+  },
+);
+
 test.each([
-  ["single puts", { keys: 30_000, value: "v".repeat(1_000), together: 1 }, 1.2],
+  ["single puts", { keys: 32_000, value: "v".repeat(1_000), together: 1 }, 1.2],
   // The few commands between two saves don't wait. Each of these changes a quarter of the limit.
-  ["commands that need several portions", { keys: 30_000, value: "v".repeat(1_000), together: 64 }, 2.6],
-  ["entries that are far smaller on the disk than in memory", { keys: 400_000, value: "", together: 1 }, 1.2],
+  ["commands that need several portions", { keys: 32_000, value: "v".repeat(1_000), together: 64 }, 2.6],
 ])("after a large save, later ones come down to the limit and stay there, with %s", async (_, load, timesMax) => {
   const [first = 0, , ...later] = (await savesUnder(load)).map((bytes) => bytes / UNSAVED_BYTES);
   expect(first).toBeGreaterThan(2.6);

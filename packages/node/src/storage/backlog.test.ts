@@ -5,10 +5,10 @@ import type { PlainPage } from "../pages/page.ts";
 import { Backlog } from "./backlog.ts";
 import { inFolder, open } from "./harness.ts";
 
-const PAGE_BYTES = 16 * 1024;
-const TEXT = "x".repeat(PAGE_BYTES);
+const TEXT = "x".repeat(16 * 1024);
 
-const page = () => Page.of<Plain, Plain>([0], [[TEXT]], 1, PAGE_BYTES);
+const page = () => Page.of<Plain, Plain>([0], [[TEXT]], 1, TEXT.length);
+const PAGE_BYTES = page().diskBytes;
 
 const listOf = (...pages: readonly PlainPage[]): readonly Plain[] => pages;
 

@@ -2,7 +2,7 @@
  * Counts the pages that are in memory alone, and limits them. While one state is written, commands change pages for the next write. If
  * they did so faster than the disk takes pages, each write would be larger than the last, and in the end all data would be in memory.
  *
- * All sizes are the `bytes` of pages. Small entries take far fewer on the disk, so the two must not be mixed.
+ * All sizes are the `diskBytes` of pages. With small entries, their `bytes` are three times as many.
  */
 
 import type { WriteQueue } from "../pages/page.ts";

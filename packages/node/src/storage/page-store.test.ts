@@ -230,8 +230,8 @@ test("while many pages are written, others may change by half of what is on the 
     const changing = pages("a", 4_000);
     await storage.storeChunks(changing);
     const storing = storage.storeChunks(pages("b", 4_000));
-    expect(storage.room(4_000 * 20 * 100 + 1, 1)).not.toBe(null);
-    expect(storage.room(4_000 * 20 * 100 + 1, 0)).toBe(null);
+    expect(storage.room(4_000 * 20 * 60 + 1, 1)).not.toBe(null);
+    expect(storage.room(4_000 * 20 * 60 + 1, 0)).toBe(null);
     let [portions, changed] = [0, 0];
     for (let next = storage.room(0, 0); next !== null; next = storage.room(0, 0)) {
       await next;

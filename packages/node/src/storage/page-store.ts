@@ -243,7 +243,7 @@ export class PageStore {
       page.onStored(stored);
       this.#registry.register(page, stored);
     };
-    return { key, bytes: record, queued: page.bytes, onStored };
+    return { key, bytes: record, queued: page.diskBytes, onStored };
   }
 
   #sealPlain(chunk: Plain): Sealed {

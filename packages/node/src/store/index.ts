@@ -15,7 +15,16 @@ export { isCrowdedFor, leastBytesOf, reachOf } from "./reach.ts";
 export { receivedChunk, sentChunk } from "./sent-chunks.ts";
 export { contentOf, pageOf, pagesOf, withChunksOf } from "./snapshot.ts";
 export { alarmsOf, compactedOf, keyCountOf, leaseGrantOf, leaseOf, leasesOf, leaseTtlOf } from "./state.ts";
-export { archivedBetween, changesBetween, isRemoved, lessorTermOf, membersOf, revisionOf, sizeOf } from "./state.ts";
+export {
+  archivedBetween,
+  changesBetween,
+  diskSizeOf,
+  isRemoved,
+  lessorTermOf,
+  membersOf,
+  revisionOf,
+  sizeOf,
+} from "./state.ts";
 export { Pace } from "./slices.ts";
 export type { Slices } from "./slices.ts";
 export type { StoreState } from "./state.ts";

@@ -1,5 +1,6 @@
 /** The store's state, an immutable value, and functions that read it. */
 
+import { diskBytesOf } from "../pages/page.ts";
 import { byAttachment, byKey, byLease } from "./orders.ts";
 import type { Attachment, Change, ChangeKey, Lease, Past, VersionKey } from "./orders.ts";
 import { EMPTY } from "./tree/node.ts";
@@ -95,6 +96,11 @@ export function sizeOf(state: StoreState): number {
   const { current, history, changes, deletions, leases, attachments } = state;
   const deleted = deletions.reduce((sum, { keys }) => sum + keys.bytes, 0);
   return current.bytes + history.bytes + changes.bytes + deleted + leases.bytes + attachments.bytes;
+}
+
+/** The approximate size on a disk of the pages of a state without unfinished deletions. */
+export function diskSizeOf({ current, history, changes, leases, attachments }: StoreState): number {
+  return [current, history, changes, leases, attachments].reduce((sum, tree) => sum + diskBytesOf(tree), 0);
 }
 
 /** The size of what a step of work that had been left has added to the history, in bytes. */
