@@ -48,7 +48,7 @@ export type WriteQueue = {
   onReplaced(bytes: number): void;
 };
 
-/** `bytes` has 64 for the numbers and field names of each entry. The codec needs about so many fewer. */
+/** `bytes` counts 64 for the numbers and field names of each entry. On a disk they take about 24; this is the difference. */
 const SPARED_BYTES = 40;
 
 /** The approximate size on a disk of a page, or of a tree of them. */

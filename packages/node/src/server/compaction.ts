@@ -88,8 +88,8 @@ export class Compaction {
   }
 
   /**
-   * Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. A small state
-   * need not be saved because of their memory.
+   * Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. `isSmall`
+   * means that the whole state fits into the limit for unsaved pages.
    */
   isDue(now: number, changedBytes: number, isAlone = false, isSmall = false): boolean {
     const { commands: commandsMax, bytes: bytesMax, kept, changedBytes: changedMax } = this.#limits;

@@ -127,7 +127,7 @@ export class StateSaver {
   ): void {
     const { storage, limits, clock, onFailure } = this.#options;
     const begun = clock.now();
-    // If all pages may be unsaved, memory is no reason to save. With random writes, the same pages would be written again and again.
+    // A state this small can't exceed the limit for unsaved pages. Saving it early would only repeat writes of the same pages.
     const isSmall = stateBytes < limits.changedBytes * UNSAVED_TIMES;
     if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes, followers?.length === 0, isSmall))
       return;
