@@ -135,7 +135,7 @@ describe("the state is saved", () => {
     const times = [];
     for (let now = 0; now < 3_000; now += everyMs) {
       compaction.onApplied("", now);
-      if (!compaction.isDue(now, changedBytes, isAlone)) continue;
+      if (!compaction.isDue(now, changedBytes, { isAlone })) continue;
       times.push(now);
       compaction.onSaved(compaction.mark({ applied: now, chunks: [] }), tookMs);
     }

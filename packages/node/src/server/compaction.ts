@@ -32,6 +32,13 @@ type Count = { readonly commands: number; readonly bytes: number; readonly chang
 /** A saved state, with what was applied up to it. */
 type Mark = { readonly checkpoint: Checkpoint } & Count;
 
+type Situation = {
+  /** Whether the member has no others. */
+  readonly isAlone?: boolean;
+  /** Whether the whole state fits into the limit for unsaved pages. */
+  readonly isSmall?: boolean;
+};
+
 const ZERO: Count = { commands: 0, bytes: 0, changes: 0 };
 
 /** With fewer changes, saving the state costs more than applying them at the next start. */
@@ -87,11 +94,8 @@ export class Compaction {
     this.#applied = { ...this.#applied, changes: this.#applied.changes + changed };
   }
 
-  /**
-   * Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. `isSmall`
-   * means that the whole state fits into the limit for unsaved pages.
-   */
-  isDue(now: number, changedBytes: number, isAlone = false, isSmall = false): boolean {
+  /** Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. */
+  isDue(now: number, changedBytes: number, { isAlone = false, isSmall = false }: Situation = {}): boolean {
     const { commands: commandsMax, bytes: bytesMax, kept, changedBytes: changedMax } = this.#limits;
     const { commands, bytes, changes } = this.#since(this.#saved);
     if (commands === 0) return false;

@@ -68,7 +68,7 @@ test("commands that only add data have to wait as well while the state is saved"
   const { saver } = busy();
   const put = { value: "x".repeat(LIMIT) };
   saver.onApplied(put);
-  saver.saveIfDue(() => ({ applied: 1, chunks: [] }));
+  saver.saveIfDue(() => ({ applied: 1, chunks: [] }), null, Infinity);
   saver.onApplied(put);
   expect(saver.room()).toBe(null);
   saver.onApplied(put);
@@ -94,7 +94,7 @@ test("pages that were replaced count as released once a saved state has taken th
   await relieved;
   later();
   expect(released).toEqual([]);
-  saver.saveIfDue(() => ({ applied: 1, chunks: [] }));
+  saver.saveIfDue(() => ({ applied: 1, chunks: [] }), null, Infinity);
   await Promise.resolve();
   // The log refers to the earlier state until it is cut.
   saver.onTurn(0);
@@ -127,7 +127,7 @@ async function savesWith(followers: Parameters<StateSaver["cut"]>[0]): Promise<r
   });
   for (let applied = 1; clock.now() - start < 6_000; applied++) {
     saver.onApplied("");
-    saver.saveIfDue(() => ({ applied, chunks: [] }), followers);
+    saver.saveIfDue(() => ({ applied, chunks: [] }), followers, Infinity);
     await done();
     clock.advance(2);
   }

@@ -120,17 +120,13 @@ export class StateSaver {
   }
 
   /** Saves the present state, if it is time. `followers` is as for `cut`, and `stateBytes` is the size of all its pages. */
-  saveIfDue(
-    present: () => Checkpoint,
-    followers: readonly Follower[] | null = null,
-    stateBytes: number = Infinity,
-  ): void {
+  saveIfDue(present: () => Checkpoint, followers: readonly Follower[] | null, stateBytes: number): void {
     const { storage, limits, clock, onFailure } = this.#options;
     const begun = clock.now();
     // A state this small can't exceed the limit for unsaved pages. Saving it early would only repeat writes of the same pages.
     const isSmall = stateBytes < limits.changedBytes * UNSAVED_TIMES;
-    if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes, followers?.length === 0, isSmall))
-      return;
+    const isAlone = followers?.length === 0;
+    if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes, { isAlone, isSmall })) return;
     this.#isSaving = true;
     const checkpoint = present();
     const mark = this.#compaction.mark(checkpoint);

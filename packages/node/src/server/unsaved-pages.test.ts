@@ -81,7 +81,11 @@ async function savesUnder({ keys, value, together }: Load): Promise<readonly num
     relieve: () => null,
     onOutput: () => saver.onApplied(null),
     onSlice: () =>
-      saver.saveIfDue(() => ({ applied: applier.replica.applied, chunks: pagesOf(applier.replica.state) })),
+      saver.saveIfDue(
+        () => ({ applied: applier.replica.applied, chunks: pagesOf(applier.replica.state) }),
+        null,
+        Infinity,
+      ),
     onFailure: (error) => failures.push(error),
   });
   let place = 0;
