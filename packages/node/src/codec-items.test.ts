@@ -3,7 +3,7 @@
 import type { Plain } from "@quorate/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CodecError, decode, decodeItem, encode, encodeItems, isDecoded, itemsOf } from "./codec.ts";
+import { CodecError, decode, encode, encodeItems, isDecoded, itemsOf } from "./codec.ts";
 
 const name = fc.constantFrom("key", "value", "lease", "\u0100", "__proto__");
 const { plain } = fc.letrec<{ plain: Plain }>((tie) => ({
@@ -24,7 +24,7 @@ function itemsIn(value: Plain): ReturnType<typeof itemsOf> {
 }
 
 function decoded(item: ReturnType<typeof itemsOf>[number]): readonly Plain[] {
-  return isDecoded(item) ? item : decodeItem(item);
+  return isDecoded(item) ? item : item.decoded();
 }
 
 test("each item of a list can be decoded by itself, in any order", () => {
@@ -57,6 +57,53 @@ test("items of several lists can be put together, although their fields have oth
     }),
     { numRuns: 1_000 },
   );
+});
+
+const edits = fc.array(
+  fc.record({
+    type: fc.constantFrom("with", "insert", "remove", "head", "tail"),
+    item: fc.nat(),
+    position: fc.nat(),
+    value: plain,
+  }),
+  { maxLength: 12 },
+);
+type Item = ReturnType<typeof itemsOf>[number];
+
+function edited(item: Item, type: string, place: number, value: Plain): Item {
+  const position = place % (item.length + 1);
+  if (type === "insert") return item.toSpliced(position, 0, value);
+  if (position === item.length) return item;
+  if (type === "with") return item.with(position, value);
+  if (type === "remove") return item.toSpliced(position, 1);
+  return type === "head" ? item.slice(0, position) : item.slice(position);
+}
+
+test("an item that is changed without being decoded has the values and the bytes of an array with the same changes", () => {
+  const longer = fc.array(fc.array(plain, { maxLength: 8 }), { minLength: 2, maxLength: 3 });
+  fc.assert(
+    fc.property(longer, edits, (value, changes) => {
+      const first = itemsIn(value);
+      const [items, arrays] = [[...first], [...value] as Item[]];
+      for (const { type, item, position, value: added } of changes) {
+        const at = item % value.length;
+        for (const lists of [items, arrays]) lists[at] = edited(lists[at] ?? [], type, position, added);
+      }
+      expect(items.some(isDecoded)).toBe(false);
+      const oneByOne = items.map((item) => Array.from({ length: item.length + 1 }, (_, at) => item.at(at)));
+      expect(oneByOne).toStrictEqual(arrays.map((array) => [...decoded(array), undefined]));
+      expect(items.map(decoded)).toStrictEqual(arrays);
+      expect(encodeItems(items).equals(encode(arrays.map(decoded)))).toBe(true);
+      expect(first.map(decoded)).toStrictEqual(value);
+    }),
+    { numRuns: 1_000 },
+  );
+});
+
+test("a value that is larger than the room for decoding is read whole", () => {
+  const large = "x".repeat(100_000);
+  const [, item = []] = itemsIn([[], ["a", large, "b"]]);
+  expect([item.at(1), item.at(2), decoded(item)]).toStrictEqual([large, "b", ["a", large, "b"]]);
 });
 
 test.each<[string, Buffer]>([

@@ -1,46 +1,99 @@
 /**
- * The items of an encoded list of lists, each of which is only decoded when it is needed. `encodeItems` copies those that never were.
+ * The items of an encoded list of lists, each of which is only decoded as far as it is needed. `encodeItems` copies the rest.
  *
- * An item can't be read by itself, since a field's name is a number if an earlier item has the same field.
+ * No part can be read by itself, since a field's name is a number if an earlier part has the same field.
  */
 
 import type { Plain } from "@quorate/core";
-import { CodecError, SHORT_STRING, SMALL_INTEGER, TAG } from "./codec-format.ts";
+import { CodecError } from "./codec-format.ts";
+import { endOf, listAt } from "./codec-lists.ts";
 import { decode } from "./codec-reader.ts";
+import { Source, valuesOf } from "./codec-stretches.ts";
+import type { Stretch } from "./codec-stretches.ts";
 import { isList } from "@quorate/core/plain";
 
-export type EncodedItem = {
-  /** The bytes, one in each code unit: the garbage collector has less work with one string than with the item's many objects. */
-  readonly text: string;
-  /** The names of fields up to the end of this item, in order, perhaps with later ones. */
-  readonly names: readonly string[];
-  /** The number of names before this item, and up to its end. */
-  readonly namesBefore: number;
-  readonly namesAfter: number;
-};
+/** A value of a changed item: its position among the encoded ones, or a value that was added. */
+type Slot<T> = number | { readonly value: T };
 
-/** The bytes of an item while it is decoded. */
-const ROOM_KEPT_BYTES = 64 * 1024;
-let room: Buffer = Buffer.allocUnsafeSlow(ROOM_KEPT_BYTES);
+/** Once so many times the values of an item were decoded one by one, it is cheaper to keep all of them decoded. */
+const BUSY_TIMES = 2;
 
-/** @throws CodecError if `encode` did not write these bytes */
-export function decodeItem({ text, names: of, namesBefore }: EncodedItem): readonly Plain[] {
-  if (text.length > room.length) room = Buffer.allocUnsafeSlow(text.length);
-  room.write(text, 0, "latin1");
-  const value = asList(decode(room, 0, text.length, of.slice(0, namesBefore)));
-  if (room.length > ROOM_KEPT_BYTES) room = Buffer.allocUnsafeSlow(ROOM_KEPT_BYTES);
-  return value;
+/**
+ * A list of values that stay encoded. Its methods are those of an array, with positions from 0 on. A changed item shares the bytes,
+ * so it has only its new values as objects. Reading a value takes about a microsecond.
+ */
+export class EncodedItem<T> {
+  readonly #source: Source;
+  /** Null for all values of the source. */
+  readonly #slots: readonly Slot<T>[] | null;
+
+  constructor(source: Source, slots: readonly Slot<T>[] | null = null) {
+    this.#source = source;
+    this.#slots = slots;
+  }
+
+  get length(): number {
+    return this.#slots?.length ?? this.#source.count;
+  }
+
+  /** Whether so many values were read that `decoded` should take the place of this item. */
+  get isBusy(): boolean {
+    return this.#source.reads >= BUSY_TIMES * this.#source.count;
+  }
+
+  at(position: number): T | undefined {
+    if (position >= this.length) return undefined;
+    const slot = this.#slots?.[position] ?? position;
+    return typeof slot === "number" ? (this.#source.valueAt(slot) as T) : slot.value;
+  }
+
+  with(position: number, value: T): EncodedItem<T> {
+    return this.toSpliced(position, 1, value);
+  }
+
+  toSpliced(position: number, removed: number, added?: T): EncodedItem<T> {
+    const slots = this.#allSlots();
+    const changed =
+      added === undefined ? slots.toSpliced(position, removed) : slots.toSpliced(position, removed, { value: added });
+    return new EncodedItem(this.#source, changed);
+  }
+
+  slice(from: number, before?: number): EncodedItem<T> {
+    return new EncodedItem(this.#source, this.#allSlots().slice(from, before));
+  }
+
+  /** @throws CodecError if `encode` did not write these bytes */
+  decoded(): readonly T[] {
+    const values = valuesOf(this.#source.stretch) as readonly T[];
+    return this.#slots?.map((slot) => (typeof slot === "number" ? (values[slot] as T) : slot.value)) ?? values;
+  }
+
+  /** All values in order: the added ones, and the others in stretches that are as long as possible. */
+  pieces(): readonly (Stretch | { readonly value: T })[] {
+    const slots = this.#slots;
+    if (slots === null) return [this.#source.stretch];
+    const pieces: (Stretch | { readonly value: T })[] = [];
+    let first: number | null = null;
+    for (const [position, slot] of slots.entries()) {
+      if (typeof slot !== "number") {
+        pieces.push(slot);
+        continue;
+      }
+      first ??= slot;
+      if (slots[position + 1] === slot + 1) continue;
+      pieces.push(this.#source.stretchOf(first, slot + 1));
+      first = null;
+    }
+    return pieces;
+  }
+
+  #allSlots(): readonly Slot<T>[] {
+    if (this.#slots !== null) return this.#slots;
+    const slots: number[] = [];
+    for (let position = 0; position < this.#source.count; position++) slots.push(position);
+    return slots;
+  }
 }
-
-function asList(value: Plain): readonly Plain[] {
-  if (!isList(value)) throw new CodecError("An item is not a list.");
-  return value;
-}
-
-const NOTHING = Buffer.alloc(0);
-let bytes: Buffer = NOTHING;
-let at = 0;
-let names: string[] = [];
 
 /**
  * The items of the list that begins at `from` and ends with the bytes. What is in the items is not checked. A single item is decoded at
@@ -48,87 +101,30 @@ let names: string[] = [];
  *
  * @throws CodecError if there is another value than a list of lists, or if it ends elsewhere
  */
-export function itemsOf(given: Buffer, from: number): readonly (readonly Plain[] | EncodedItem)[] {
-  const all: string[] = [];
-  [bytes, at, names] = [given, from, all];
-  try {
-    if (byte() !== TAG.array) throw new CodecError("There is no list.");
-    const count = length();
-    if (count === 1) return [asList(decode(given, at))];
-    const items: EncodedItem[] = [];
-    for (let left = count; left > 0; left--) {
-      const [start, namesBefore] = [at, all.length];
-      if (bytes[start] !== TAG.array) throw new CodecError("An item is not a list.");
-      skip();
-      const text = bytes.toString("latin1", start, at);
-      items.push({ text, names: all, namesBefore, namesAfter: all.length });
-    }
-    if (at !== bytes.length) throw new CodecError("The list does not end with the bytes.");
-    return items;
-  } finally {
-    bytes = NOTHING;
+export function itemsOf(bytes: Buffer, from: number): readonly (readonly Plain[] | EncodedItem<Plain>)[] {
+  const list = listAt(bytes, from);
+  if (list === null) throw new CodecError("There is no list.");
+  if (list.count === 1) return [asList(decode(bytes, list.start))];
+  const names: string[] = [];
+  const items: EncodedItem<Plain>[] = [];
+  let at = list.start;
+  for (let left = list.count; left > 0; left--) {
+    const item = listAt(bytes, at);
+    if (item === null) throw notAList();
+    const namesBefore = names.length;
+    at = endOf(bytes, at, names);
+    const text = bytes.toString("latin1", item.start, at);
+    items.push(new EncodedItem(new Source({ text, names, namesBefore, namesAfter: names.length }, item.count)));
   }
+  if (at !== bytes.length) throw new CodecError("The list does not end with the bytes.");
+  return items;
 }
 
-function skip(): void {
-  const tag = byte();
-  if (tag >= SHORT_STRING) {
-    pass(tag - SHORT_STRING);
-    return;
-  }
-  if (tag >= SMALL_INTEGER) return;
-  switch (tag) {
-    case TAG.integer:
-    case TAG.negative:
-      length();
-      return;
-    case TAG.narrow:
-    case TAG.bytes:
-      pass(length());
-      return;
-    case TAG.wide:
-      pass(2 * length());
-      return;
-    case TAG.array:
-      for (let left = length(); left > 0; left--) skip();
-      return;
-    case TAG.record:
-      for (let left = length(); left > 0; left--) {
-        if (length() === 0) names.push(text());
-        skip();
-      }
-      return;
-    default:
-      // The others are only a tag.
-      return;
-  }
+function asList(value: Plain): readonly Plain[] {
+  if (!isList(value)) throw notAList();
+  return value;
 }
 
-function pass(count: number): void {
-  at += count;
-}
-
-/** The name of a field, which may be any string. */
-function text(): string {
-  const start = at;
-  skip();
-  const name = decode(bytes, start, at);
-  if (typeof name !== "string") throw new CodecError("A name is not a string.");
-  return name;
-}
-
-function byte(): number {
-  const next = bytes[at];
-  if (next === undefined) throw new CodecError("The bytes end within a value.");
-  at += 1;
-  return next;
-}
-
-function length(): number {
-  let sum = 0;
-  for (let unit = 1; ; unit *= 0x80) {
-    const next = byte();
-    sum += (next & 0x7f) * unit;
-    if (next < 0x80) return sum;
-  }
+function notAList(): CodecError {
+  return new CodecError("An item is not a list.");
 }

@@ -18,7 +18,6 @@ const TEXTS = 1024;
 const texts: string[] = Array.from({ length: TEXTS }, () => "");
 
 const NOTHING = Buffer.alloc(0);
-const NONE: readonly string[] = [];
 let bytes: Buffer = NOTHING;
 let start = 0;
 let end = 0;
@@ -48,31 +47,50 @@ export function decodeShared(given: Uint8Array): Plain {
 }
 
 /**
- * Decodes the bytes from `from` up to, but not including, `before`. If they are a part of a larger value, `known` has the names of the
- * fields before it.
+ * Decodes the bytes from `from` up to, but not including, `before`.
  *
  * @throws CodecError if `encode` did not write them
  */
-export function decode(
-  given: Uint8Array,
-  from = 0,
-  before: number = given.length,
-  known: readonly string[] = NONE,
-): Plain {
+export function decode(given: Uint8Array, from = 0, before: number = given.length): Plain {
+  begin(given, from, before);
+  try {
+    const value = readValue(0);
+    if (at !== end) throw fault("there are bytes after the value");
+    return value;
+  } finally {
+    finish();
+  }
+}
+
+/**
+ * Decodes the values that follow one another in the first `length` bytes. They are a part of a larger value, and `known` has the names
+ * of the fields before them.
+ *
+ * @throws CodecError if `encode` did not write them
+ */
+export function decodeAll(given: Uint8Array, length: number, known: readonly string[]): readonly Plain[] {
+  begin(given, 0, length);
+  try {
+    for (const text of known) names.push(newName(text));
+    const all: Plain[] = [];
+    while (at < end) all.push(readValue(0));
+    return all;
+  } finally {
+    finish();
+  }
+}
+
+function begin(given: Uint8Array, from: number, before: number): void {
   bytes = Buffer.isBuffer(given) ? given : Buffer.from(given.buffer, given.byteOffset, given.byteLength);
   [start, at, end] = [from, from, Math.min(before, bytes.length)];
   values = 0;
   calls += 1;
   if (namesByText.size > NAMES_KEPT_MAX) namesByText.clear();
-  try {
-    for (const text of known) names.push(newName(text));
-    const value = readValue(0);
-    if (at !== end) throw fault("there are bytes after the value");
-    return value;
-  } finally {
-    bytes = NOTHING;
-    if (names.length > 0) names = [];
-  }
+}
+
+function finish(): void {
+  bytes = NOTHING;
+  if (names.length > 0) names = [];
 }
 
 function readValue(depth: number): Plain {

@@ -21,13 +21,14 @@
 
 import type { Plain } from "@quorate/core";
 import { CodecError, DEPTH_MAX, SHORT_STRING, SMALL_INTEGER, SMALL_MAX, TAG, VALUES_MAX } from "./codec-format.ts";
-import { decodeItem } from "./codec-items.ts";
 import type { EncodedItem } from "./codec-items.ts";
+import { valuesOf } from "./codec-stretches.ts";
+import type { Stretch } from "./codec-stretches.ts";
 import { isList } from "@quorate/core/plain";
 
 export { CodecError, DEPTH_MAX, VALUES_MAX } from "./codec-format.ts";
 export { decode, decodeShared } from "./codec-reader.ts";
-export { decodeItem, itemsOf } from "./codec-items.ts";
+export { itemsOf } from "./codec-items.ts";
 export type { EncodedItem } from "./codec-items.ts";
 
 /** The buffer is reused by the next call, unless a large value made it grow. */
@@ -63,27 +64,37 @@ export function encode(value: Plain, reserved = 0): Buffer {
 }
 
 /**
- * The bytes of a list of lists. Items that are still encoded are copied if the items before them have the same names of fields as before.
+ * The bytes of a list of lists. Values that are still encoded are copied if those before them have the same names of fields as before.
  *
  * @throws CodecError like `encode`
  */
-export function encodeItems(items: readonly (readonly Plain[] | EncodedItem)[]): Buffer {
+export function encodeItems(items: readonly (readonly Plain[] | EncodedItem<Plain>)[]): Buffer {
   begin();
   scratch[end++] = TAG.array;
   writeLength(items.length);
   for (const item of items) {
     if (isDecoded(item)) writeValue(item, 1);
-    else if (hasNamesFor(item)) copyItem(item);
-    else writeValue(decodeItem(item), 1);
+    else writeItem(item);
   }
   return written();
 }
 
-export function isDecoded<T>(item: readonly T[] | EncodedItem): item is readonly T[] {
+export function isDecoded<T>(item: readonly T[] | EncodedItem<T>): item is readonly T[] {
   return Array.isArray(item);
 }
 
-function hasNamesFor({ names: of, namesBefore }: EncodedItem): boolean {
+function writeItem(item: EncodedItem<Plain>): void {
+  makeRoom(16);
+  scratch[end++] = TAG.array;
+  writeLength(item.length);
+  for (const piece of item.pieces()) {
+    if ("value" in piece) writeValue(piece.value, 2);
+    else if (hasNamesFor(piece)) copyStretch(piece);
+    else for (const value of valuesOf(piece)) writeValue(value, 2);
+  }
+}
+
+function hasNamesFor({ names: of, namesBefore }: Stretch): boolean {
   if (nameCount !== namesBefore) return false;
   for (let at = 0; at < namesBefore; at++) {
     const name = names.get(of[at] ?? "");
@@ -92,7 +103,7 @@ function hasNamesFor({ names: of, namesBefore }: EncodedItem): boolean {
   return true;
 }
 
-function copyItem({ text, names: of, namesBefore, namesAfter }: EncodedItem): void {
+function copyStretch({ text, names: of, namesBefore, namesAfter }: Stretch): void {
   makeRoom(text.length + 16);
   end += scratch.write(text, end, "latin1");
   for (const name of of.slice(namesBefore, namesAfter)) numberName(nameOf(name));

@@ -7,7 +7,7 @@
  */
 
 import type { Plain } from "@quorate/core";
-import { decode, decodeItem, encodeItems, isDecoded } from "../codec.ts";
+import { decode, encodeItems, isDecoded } from "../codec.ts";
 import type { EncodedItem } from "../codec.ts";
 import { isList } from "@quorate/core/plain";
 
@@ -15,10 +15,12 @@ import { isList } from "@quorate/core/plain";
 export type Runs<T> = readonly (readonly T[])[];
 
 /**
- * The same, where a run is still encoded if nothing has needed it since it was read from the disk. Most changes need a single run, and
- * the many entries of the others would only be work for the garbage collector.
+ * A run, which may still be encoded if it was read from the disk. Most reads and changes need a single entry, and the many others would
+ * only be work for the garbage collector.
  */
-export type Parts<T> = readonly (readonly T[] | EncodedItem)[];
+export type Part<T> = readonly T[] | EncodedItem<T>;
+
+export type Parts<T> = readonly Part<T>[];
 
 /** A page for code that only knows that it contains plain data. */
 export type PlainPage = {
@@ -133,7 +135,7 @@ export class Page<T, K> {
   /** The runs for a reader that goes through many pages once. Afterwards no more of the page is in memory than before. */
   runsInPassing(): Runs<T> {
     const parts = this.#parts ?? ((this.#stored?.read(true) ?? []) as Parts<T>);
-    return parts.map((part) => (isDecoded(part) ? part : (decodeItem(part) as readonly T[])));
+    return parts.map((part) => (isDecoded(part) ? part : part.decoded()));
   }
 
   /** Whether the entries should leave memory as soon as they are on the disk. */
@@ -183,10 +185,16 @@ export class Page<T, K> {
 export function runAt<T>(parts: Parts<T>, at: number): readonly T[] | undefined {
   const part = parts[at];
   if (part === undefined || isDecoded(part)) return part;
-  const run = decodeItem(part) as readonly T[];
+  const run = part.decoded();
   // Whoever looks at the page again finds it decoded. Its content is the same.
-  (parts as (readonly T[] | EncodedItem)[])[at] = run;
+  (parts as Part<T>[])[at] = run;
   return run;
+}
+
+/** The run at a place, if there is one, for a few of its entries. It is only decoded if it is used often. */
+export function partAt<T>(parts: Parts<T>, at: number): Part<T> | undefined {
+  const part = parts[at];
+  return part === undefined || isDecoded(part) || !part.isBusy ? part : runAt(parts, at);
 }
 
 /** All runs. From then on, `parts` has them decoded. */

@@ -9,7 +9,7 @@ import { expect, test, vi } from "vitest";
 import { useSlowClock } from "../api/testing/slow-clock.ts";
 import { contentOf } from "../store/index.ts";
 import { innerOf, leafOf } from "../store/tree/node.ts";
-import type { Order, Tree } from "../store/tree/node.ts";
+import type { Leaf, Order, Tree } from "../store/tree/node.ts";
 import { entriesBefore, entriesFrom } from "../store/tree/read.ts";
 import { isDecoded } from "../codec.ts";
 import { Page, runAt } from "../pages/page.ts";
@@ -146,7 +146,9 @@ test.each([
   ["backwards", (tree: Tree<Plain, number>) => entriesBefore(BY_NUMBER, tree, null), (at: number) => 59 - at],
 ])("a long read %s leaves only some pages in memory, and more each time", (_, read, entryAt) =>
   inFolder(async (directory) => {
-    const leaves = Array.from({ length: 30 }, (_, at) => leafOf(BY_NUMBER, [[2 * at], [2 * at + 1]]));
+    const leaves = Array.from({ length: 30 }, (_, at): Leaf<Plain, number> =>
+      leafOf(BY_NUMBER, [[2 * at], [2 * at + 1]]),
+    );
     const storage = await open(directory, { cacheBytes: 31 * 1024 ** 2 });
     await storage.write(STATE);
     await storage.storeChunks(leaves);

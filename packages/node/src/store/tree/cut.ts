@@ -34,7 +34,7 @@ function withoutBelow<T, K>(order: Order<T, K>, node: Tree<T, K>, bounds: Bounds
   if (isUnbounded(bounds)) return null;
   if ("runs" in node) {
     const left = leafWith(order, node, (entry) => !isWithin(order, entry, bounds));
-    return left === null || left === node ? left : leafAfter(node, left);
+    return left === null || left === node ? left : leafAfter(node, leafOf(order, left.runs));
   }
   const [first, last] = endsOf(order, node, bounds);
   const children = node.children.map((child, at) => {

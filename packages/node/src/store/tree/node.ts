@@ -11,7 +11,7 @@
 
 import { InvariantViolation } from "@quorate/core";
 import { Page } from "../../pages/page.ts";
-import type { Parts, Runs } from "../../pages/page.ts";
+import type { Part, Parts, Runs } from "../../pages/page.ts";
 
 /** The order of entries of type T by keys of type K, and their size. */
 export type Order<T, K> = {
@@ -30,7 +30,7 @@ export type Order<T, K> = {
 export type Common<K> = { readonly firsts: readonly K[]; readonly count: number; readonly bytes: number };
 
 /** A `Page`. Runs are not empty. Only an empty tree has a leaf without runs. */
-export type Leaf<T, K> = Common<K> & { readonly runs: Runs<T>; readonly parts: Parts<T> };
+export type Leaf<T, K> = Common<K> & { readonly runs: Runs<T> };
 
 /** All leaves have the same number of inner nodes above them. */
 export type Inner<T, K> = Common<K> & { readonly children: readonly Tree<T, K>[] };
@@ -59,8 +59,19 @@ export function itemAt<T>(items: readonly T[], at: number): T {
   return item;
 }
 
+/** The runs of a leaf without decoding any. */
+export function partsIn<T, K>(leaf: Leaf<T, K>): Parts<T> {
+  return leaf instanceof Page ? (leaf as Page<T, K>).parts : leaf.runs;
+}
+
+export function entryAt<T>(run: Part<T>, position: number): T {
+  const entry = run.at(position);
+  if (entry === undefined) throw new InvariantViolation(`a run has ${run.length} entries, none of them at ${position}`);
+  return entry;
+}
+
 /** A leaf with these runs, which have to be valid. */
-export function leafOf<T, K>(order: Order<T, K>, runs: Runs<T>): Leaf<T, K> {
+export function leafOf<T, K>(order: Order<T, K>, runs: Runs<T>): Page<T, K> {
   let [count, bytes] = [0, 0];
   for (const run of runs) {
     count += run.length;
@@ -94,8 +105,8 @@ export function innerOf<T, K>(children: readonly Tree<T, K>[]): Inner<T, K> {
   return { firsts: children.map(({ firsts }) => itemAt(firsts, 0)), children, count, bytes };
 }
 
-export function firstKey<T, K>(order: Order<T, K>, run: readonly T[]): K {
-  return order.boundOf(order.keyOf(itemAt(run, 0)));
+export function firstKey<T, K>(order: Order<T, K>, run: Part<T>): K {
+  return order.boundOf(order.keyOf(entryAt(run, 0)));
 }
 
 function bytesOf<T, K>(order: Order<T, K>, entries: readonly T[]): number {

@@ -1,8 +1,8 @@
 /** Reads a tree. With n entries each call costs O(log n), plus O(1) for each returned entry. */
 
-import { Page, runAt } from "../../pages/page.ts";
-import type { Runs } from "../../pages/page.ts";
-import { itemAt } from "./node.ts";
+import { Page, partAt, runAt } from "../../pages/page.ts";
+import type { Part, Runs } from "../../pages/page.ts";
+import { entryAt, itemAt, partsIn } from "./node.ts";
 import type { Leaf, Order, Tree } from "./node.ts";
 
 /**
@@ -21,12 +21,12 @@ export function find<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | nu
 export function floor<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | null {
   let node = tree;
   while ("children" in node) node = itemAt(node.children, partOf(order, node.firsts, key));
-  const run = runAt(node.parts, partOf(order, node.firsts, key));
+  const run = partAt(partsIn(node), partOf(order, node.firsts, key));
   if (run === undefined) return null;
   const position = positionOf(order, run, key);
-  const entry = run[position];
+  const entry = run.at(position);
   if (entry !== undefined && order.compare(order.keyOf(entry), key) === 0) return entry;
-  return run[position - 1] ?? null;
+  return position === 0 ? null : entryAt(run, position - 1);
 }
 
 /** The number of entries before `key`. */
@@ -37,10 +37,10 @@ export function rank<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): number
     for (let left = 0; left < at; left++) before += itemAt(node.children, left).count;
     node = itemAt(node.children, at);
   }
-  const { firsts, runs } = node;
-  const at = partOf(order, firsts, key);
-  for (let left = 0; left < at; left++) before += itemAt(runs, left).length;
-  const run = runs[at];
+  const parts = partsIn(node);
+  const at = partOf(order, node.firsts, key);
+  for (let left = 0; left < at; left++) before += itemAt(parts, left).length;
+  const run = partAt(parts, at);
   return run === undefined ? before : before + positionOf(order, run, key);
 }
 
@@ -79,8 +79,8 @@ export function* entriesFrom<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K)
     pushReversed(waiting, node.children, at + 1);
     node = itemAt(node.children, at);
   }
-  const { firsts, parts } = node;
-  const at = partOf(order, firsts, key);
+  const parts = partsIn(node);
+  const at = partOf(order, node.firsts, key);
   const run = runAt(parts, at);
   if (run === undefined) return;
   for (let position = positionOf(order, run, key); position < run.length; position++) yield itemAt(run, position);
@@ -145,12 +145,12 @@ export function partOf<T, K>(order: Order<T, K>, firsts: readonly K[], key: K): 
 }
 
 /** The position of the first entry that is not before `key`. */
-export function positionOf<T, K>(order: Order<T, K>, run: readonly T[], key: K): number {
+export function positionOf<T, K>(order: Order<T, K>, run: Part<T>, key: K): number {
   let low = 0;
   let high = run.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (order.compare(order.keyOf(itemAt(run, middle)), key) < 0) low = middle + 1;
+    if (order.compare(order.keyOf(entryAt(run, middle)), key) < 0) low = middle + 1;
     else high = middle;
   }
   return low;

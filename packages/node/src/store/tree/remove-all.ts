@@ -1,8 +1,10 @@
 /** Removes many entries of a tree at once. Each node on the paths is copied once, not once for each entry. */
 
-import { innerOf, isSmall, itemAt, leafAfter, leafOf, merged } from "./node.ts";
+import { isDecoded } from "../../codec.ts";
+import type { Part } from "../../pages/page.ts";
+import { firstKey, innerOf, isSmall, itemAt, leafAfter, merged, partsIn } from "./node.ts";
 import type { Inner, Leaf, Order, Tree } from "./node.ts";
-import { endBefore } from "./read.ts";
+import { endBefore, positionOf } from "./read.ts";
 import { rootOf } from "./write.ts";
 
 const itself = <K>(key: K): K => key;
@@ -21,13 +23,8 @@ function removeAllBelow<T, K>(order: Order<T, K>, node: Tree<T, K>, keys: readon
 }
 
 function removeAllInInner<T, K>(order: Order<T, K>, node: Inner<T, K>, keys: readonly K[]): Inner<T, K> | null {
-  let end = 0;
-  const children = node.children.map((child, at) => {
-    const from = end;
-    end =
-      at === node.children.length - 1 ? keys.length : endBefore(order, keys, from, itemAt(node.firsts, at + 1), itself);
-    return removeAllBelow(order, child, keys.slice(from, end));
-  });
+  const keysOfChildren = divided(order, node.firsts, keys);
+  const children = node.children.map((child, at) => removeAllBelow(order, child, itemAt(keysOfChildren, at)));
   return innerAfter(order, node, children);
 }
 
@@ -55,17 +52,48 @@ function pushMerged<T, K>(order: Order<T, K>, nodes: Tree<T, K>[], node: Tree<T,
 }
 
 function removeAllInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, keys: readonly K[]): Leaf<T, K> | null {
-  let next = 0;
-  const isKept = (entry: T): boolean => {
-    const key = order.keyOf(entry);
-    for (; next < keys.length; next++) {
-      const difference = order.compare(itemAt(keys, next), key);
-      if (difference >= 0) return difference > 0;
-    }
-    return true;
+  const left = { firsts: [] as K[], parts: [] as Part<T>[], count: 0, bytes: leaf.bytes };
+  const onRemoved = (entry: T): void => {
+    left.bytes -= order.bytesOf(entry);
   };
-  const runs = leaf.runs.map((run) => run.filter(isKept)).filter((run) => run.length > 0);
-  const left = leafOf(order, runs);
+  const keysOfParts = divided(order, leaf.firsts, keys);
+  for (const [at, before] of partsIn(leaf).entries()) {
+    const run = runWithout(order, before, itemAt(keysOfParts, at), onRemoved);
+    if (run.length === 0) continue;
+    left.firsts.push(run === before ? itemAt(leaf.firsts, at) : firstKey(order, run));
+    left.parts.push(run);
+    left.count += run.length;
+  }
   if (left.count === leaf.count) return leaf;
   return left.count === 0 ? null : leafAfter(leaf, left);
+}
+
+/** Up to this number of keys, searching for each costs less than decoding the whole run. */
+const FEW_KEYS = 4;
+
+function runWithout<T, K>(
+  order: Order<T, K>,
+  before: Part<T>,
+  keys: readonly K[],
+  onRemoved: (entry: T) => void,
+): Part<T> {
+  let run = keys.length > FEW_KEYS && !isDecoded(before) ? before.decoded() : before;
+  for (const key of keys) {
+    const position = positionOf(order, run, key);
+    const entry = run.at(position);
+    if (entry === undefined || order.compare(order.keyOf(entry), key) !== 0) continue;
+    onRemoved(entry);
+    run = run.toSpliced(position, 1);
+  }
+  return run;
+}
+
+/** The keys for each part of a node. */
+function divided<T, K>(order: Order<T, K>, firsts: readonly K[], keys: readonly K[]): readonly (readonly K[])[] {
+  let end = 0;
+  return firsts.map((_, at) => {
+    const from = end;
+    end = at === firsts.length - 1 ? keys.length : endBefore(order, keys, from, itemAt(firsts, at + 1), itself);
+    return keys.slice(from, end);
+  });
 }

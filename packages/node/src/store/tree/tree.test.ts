@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { encode, itemsOf } from "../../codec.ts";
+import { encode, isDecoded, itemsOf } from "../../codec.ts";
 import { encodedEntriesOf, Page, runsOf } from "../../pages/page.ts";
 import { CHILDREN_MAX, EMPTY, LEAF_BYTES_MAX, RUN_MAX, RUNS_MAX } from "./node.ts";
 import type { Order, Tree } from "./node.ts";
@@ -225,7 +225,7 @@ function store(tree: Tree<Entry, number>): void {
 test("changes of a few entries in stored pages, whose other runs stay encoded, give the same entries as the array", () => {
   // Many near the beginning of a page, since the encoding of its other runs depends on the first entries.
   const places = fc.tuple(fc.nat(), fc.oneof(fc.constant(0), fc.nat(500)));
-  const few = fc.array(fc.tuple(fc.constantFrom("put", "remove"), places, fc.nat(5)), { maxLength: 30 });
+  const few = fc.array(fc.tuple(fc.constantFrom("put", "remove", "removeAll"), places, fc.nat(9)), { maxLength: 30 });
   const property = fc.property(operations, few, (sequence, changes) => {
     const { tree: before, twin } = run([FULL, ...sequence.slice(0, 2)]);
     store(before);
@@ -244,6 +244,34 @@ test("changes of a few entries in stored pages, whose other runs stay encoded, g
     depthOf(tree);
   });
   fc.assert(property, { numRuns: 20 });
+});
+
+describe("a run that was read from the disk", () => {
+  /** A stored leaf of four runs, which all are encoded. */
+  function storedLeaf(): Page<Entry, number> {
+    const { firsts, count, bytes, runs } = run([{ ...FULL, count: 4 * RUN_MAX }]).tree as Page<Entry, number>;
+    const encoded = encode(runs);
+    const parts = itemsOf(encoded, 0);
+    const stored = { read: () => parts, encoded: () => encoded, encodedBytes: encoded.length, onReplaced: () => {} };
+    return Page.stored(firsts, count, bytes, stored);
+  }
+  const areDecoded = (tree: Tree<Entry, number>) => (tree as Page<Entry, number>).parts.map(isDecoded);
+
+  test("stays encoded when a few of its entries are read, counted or changed", () => {
+    const leaf = storedLeaf();
+    expect([find(order, leaf, 40)?.key, rank(order, leaf, 100), floor(order, leaf, -1)]).toEqual([40, 100, null]);
+    const entry = { key: 70, bytes: 2, step: 1 };
+    const changed = removeAll(order, remove(order, put(order, leaf, entry), 0), [33, 127]);
+    expect([areDecoded(leaf), areDecoded(changed)].flat()).not.toContain(true);
+    expect([find(order, changed, 70), find(order, changed, 33), changed.count]).toEqual([entry, null, 125]);
+    depthOf(changed);
+  });
+
+  test("is decoded once it is used often", () => {
+    const leaf = storedLeaf();
+    for (let round = 0; round < RUN_MAX; round++) for (const key of [40, 100]) find(order, leaf, key);
+    expect(areDecoded(leaf)).toEqual([false, true, false, true]);
+  });
 });
 
 /** The storage limits the memory of changed pages, and counts those that they replace. */

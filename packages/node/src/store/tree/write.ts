@@ -1,10 +1,10 @@
 /** Changes a tree. The result is a new tree, which shares all nodes with the old one except for one path. */
 
 import { bytesMaxOf, CHILDREN_MAX, EMPTY, firstKey, innerOf, isSmall, itemAt, leafAfter, leafOf } from "./node.ts";
-import { merged, pack, packAfter, RUN_MAX, RUNS_MAX } from "./node.ts";
+import { merged, pack, packAfter, partsIn, RUN_MAX, RUNS_MAX } from "./node.ts";
 import type { Common, Inner, Leaf, Order, Tree } from "./node.ts";
-import { runAt, runsOf } from "../../pages/page.ts";
-import type { Parts } from "../../pages/page.ts";
+import { partAt, runsOf } from "../../pages/page.ts";
+import type { Part, Parts } from "../../pages/page.ts";
 import { partOf, positionOf } from "./read.ts";
 
 /** The tree with `entry`, which replaces the entry with the same key. O(log n). */
@@ -45,12 +45,13 @@ function withFirst<K>(firsts: readonly K[], at: number, first: K): readonly K[] 
 }
 
 function putInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, entry: T, key: K): readonly Leaf<T, K>[] {
-  const { firsts, parts } = leaf;
+  const { firsts } = leaf;
+  const parts = partsIn(leaf);
   const at = partOf(order, firsts, key);
-  const run = runAt(parts, at);
+  const run = partAt(parts, at);
   if (run === undefined) return pack(order, [entry]);
   const position = positionOf(order, run, key);
-  const before = run[position];
+  const before = run.at(position);
   const isThere = before !== undefined && order.compare(order.keyOf(before), key) === 0;
   const changed = isThere ? run.with(position, entry) : run.toSpliced(position, 0, entry);
   const { part, more } = partsOf(changed, position);
@@ -73,10 +74,7 @@ function withPart<P>(parts: readonly P[], at: number, more: P | undefined): read
 }
 
 /** The run, split into two if the entry at `position` made it too long. A tree that grows at its end should have full runs. */
-function partsOf<T>(
-  run: readonly T[],
-  position: number,
-): { readonly part: readonly T[]; readonly more: readonly T[] | undefined } {
+function partsOf<T>(run: Part<T>, position: number): { readonly part: Part<T>; readonly more: Part<T> | undefined } {
   if (run.length <= RUN_MAX) return { part: run, more: undefined };
   const cut = position === run.length - 1 ? position : run.length >> 1;
   return { part: run.slice(0, cut), more: run.slice(cut) };
@@ -103,12 +101,13 @@ function removeBelow<T, K>(order: Order<T, K>, node: Tree<T, K>, key: K): Tree<T
 }
 
 function removeInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, key: K): Leaf<T, K> | null {
-  const { firsts, parts } = leaf;
+  const { firsts } = leaf;
+  const parts = partsIn(leaf);
   const at = partOf(order, firsts, key);
-  const run = runAt(parts, at);
+  const run = partAt(parts, at);
   if (run === undefined) return leaf;
   const position = positionOf(order, run, key);
-  const entry = run[position];
+  const entry = run.at(position);
   if (entry === undefined || order.compare(order.keyOf(entry), key) !== 0) return leaf;
   if (leaf.count === 1) return null;
   const [count, bytes] = [leaf.count - 1, leaf.bytes - order.bytesOf(entry)];
