@@ -31,12 +31,21 @@ const EXPANDED_MAX = 3_000;
  */
 const WORDS_MAX = 2_000_000;
 
+/** By the options of a cluster. A run may build its system several times, and finding the messages takes a search. */
+const remembered = new WeakMap<Cluster["options"], readonly Envelope<Signature>[]>();
+
 /**
  * All messages that may be forged in a cluster, each with the name that it pretends to come from and its receiver.
  *
  * @throws TypeError if there are too many
  */
 export function forgedMessages({ options }: Cluster): readonly Envelope<Signature>[] {
+  const messages = remembered.get(options) ?? forgedIn(options);
+  remembered.set(options, messages);
+  return messages;
+}
+
+function forgedIn(options: Cluster["options"]): readonly Envelope<Signature>[] {
   const liars = liarsOf(options);
   if (liars.length === 0) return [];
   const { byzantine = [] } = options.faults ?? {};
@@ -71,16 +80,13 @@ function messagesWithoutFaults({ network, ...options }: Cluster["options"]): rea
     },
     new Hasher(0),
   );
-  const known = new Set<unknown>();
+  const seen = new SeenParts(system);
   const news: Successor[] = [];
   const others: Successor[] = [];
   let words = 0;
   const look = (state: Successor): void => {
     words += state.length;
-    const size = known.size;
-    for (const part of partsOf(system, state)) known.add(part);
-    const isNew = known.size > size;
-    (isNew ? news : others).push(state);
+    (seen.add(state) ? news : others).push(state);
   };
   for (const state of successorsIfAny(system, null)) look(state);
   const found = new Set<string>();
@@ -98,14 +104,34 @@ function messagesWithoutFaults({ network, ...options }: Cluster["options"]): rea
   return [...sent.values()];
 }
 
-/** The parts of a state, and the messages in flight. Equal parts are the same object or text. */
-function partsOf({ slots, linksAt, links, outcomes }: ClusterSystem, { words }: Successor): readonly unknown[] {
-  const places = Array.from(words.subarray(0, linksAt), (id, slot) => `${slot} ${id}`);
-  const messages =
-    links === null
-      ? Array.from(words.subarray(slots), (envelope) => outcomes.envelopes.value(envelope))
-      : Array.from(words.subarray(linksAt, slots), (queue, link) => links.table(link).value(queue)).flat();
-  return [...places, ...messages];
+/** The parts of states, and the messages in flight, that have been seen. */
+class SeenParts {
+  readonly #system: ClusterSystem;
+  /** The values of each slot. */
+  readonly #values: readonly Set<number>[];
+  /** Equal messages are the same object. */
+  readonly #messages = new Set<unknown>();
+
+  constructor(system: ClusterSystem) {
+    this.#system = system;
+    this.#values = Array.from({ length: system.slots }, () => new Set());
+  }
+
+  /** Returns whether the state has something new. A new queue of known messages is not. */
+  add({ words }: Successor): boolean {
+    const { slots, linksAt, links, outcomes } = this.#system;
+    const before = this.#messages.size;
+    let isNew = false;
+    for (const [slot, values] of this.#values.entries()) {
+      const id = words[slot] as number;
+      if (values.has(id)) continue;
+      values.add(id);
+      if (slot < linksAt) isNew = true;
+      else for (const message of links?.table(slot - linksAt).value(id) ?? []) this.#messages.add(message);
+    }
+    if (links === null) for (const id of words.subarray(slots)) this.#messages.add(outcomes.envelopes.value(id));
+    return isNew || this.#messages.size > before;
+  }
 }
 
 /** None if a function throws: the search itself finds the shortest way to that, and reports it. */
