@@ -119,30 +119,41 @@ test("fields of messages are exchanged", () => {
   );
 });
 
+test("the search for messages to forge runs once for a cluster", () => {
+  const subject = gossiping(1, { faults: { byzantine: ["dan"] } });
+  expect(forgedMessages(subject)).toBe(forgedMessages(subject));
+});
+
 test("an unknown name is refused", () => {
   expect(() => gossiping(1, { faults: { byzantine: ["bop"] } })).toThrow(
     "faults.byzantine names bop, which is not a node. Did you mean bob? There are ada, bob, cyn, dan",
   );
 });
 
-test("what correct nodes send is found soon, though each message leads to several others", () => {
-  const [ada, bob] = NODES as [NodeId, NodeId];
-  const told = { type: "told", value: "x" } as const;
-  const copy = { type: "send", to: ada, message: told, after: "now" } as const;
-  const chatter: Protocol<Gossip> = { ...gossip, step: (_, state) => ({ state, effects: [copy, copy, copy] }) };
-  let looks = 0;
-  const subject = cluster<Gossip, Record<never, never>>({
-    nodes: Object.fromEntries([ada, bob].map((id) => [id, { protocol: chatter, config: { nodes: [], witnesses: 0 } }])),
-    clients: { one: { to: [ada], requests: [{ type: "tell", value: "x" }] } },
-    faults: { byzantine: [bob] },
-    constraint: ({ messages }) => {
-      looks += 1;
-      return messages.length < 100_000;
-    },
-  });
-  expect(forgedMessages(subject)).toEqual([{ from: bob, to: ada, message: told }]);
-  expect(looks).toBeLessThan(2_000);
-});
+test.each(["none", "fifo"] as const)(
+  "what correct nodes send is found soon, though each message leads to several others: order %s",
+  (order) => {
+    const [ada, bob] = NODES as [NodeId, NodeId];
+    const told = { type: "told", value: "x" } as const;
+    const copy = { type: "send", to: ada, message: told, after: "now" } as const;
+    const chatter: Protocol<Gossip> = { ...gossip, step: (_, state) => ({ state, effects: [copy, copy, copy] }) };
+    let looks = 0;
+    const subject = cluster<Gossip, Record<never, never>>({
+      nodes: Object.fromEntries(
+        [ada, bob].map((id) => [id, { protocol: chatter, config: { nodes: [], witnesses: 0 } }]),
+      ),
+      clients: { one: { to: [ada], requests: [{ type: "tell", value: "x" }] } },
+      network: { order },
+      faults: { byzantine: [bob] },
+      constraint: ({ messages }) => {
+        looks += 1;
+        return messages.length < 100_000;
+      },
+    });
+    expect(forgedMessages(subject)).toEqual([{ from: bob, to: ada, message: told }]);
+    expect(looks).toBeLessThan(2_000);
+  },
+);
 
 interface Shift extends Signature {
   readonly config: { readonly other: NodeId };

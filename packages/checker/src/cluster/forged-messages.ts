@@ -26,7 +26,7 @@ const MESSAGES_MAX = 10_000;
 const EXPANDED_MAX = 3_000;
 
 /**
- * Fewer are if the states found have so many words in all. Where each message leads to several others, a state soon has thousands,
+ * Fewer are if the states found have so many words and queued messages in all. Where each message leads to several others, a state soon has thousands,
  * and as many successors.
  */
 const WORDS_MAX = 2_000_000;
@@ -85,7 +85,7 @@ function messagesWithoutFaults({ network, ...options }: Cluster["options"]): rea
   const others: Successor[] = [];
   let words = 0;
   const look = (state: Successor): void => {
-    words += state.length;
+    words += state.length + queuedIn(system, state);
     (seen.add(state) ? news : others).push(state);
   };
   for (const state of successorsIfAny(system, null)) look(state);
@@ -102,6 +102,12 @@ function messagesWithoutFaults({ network, ...options }: Cluster["options"]): rea
   }
   const sent = new Map(system.outcomes.envelopes.values.map(({ message }) => [encode(message), message] as const));
   return [...sent.values()];
+}
+
+/** The number of messages in the queues of fifo links, each of which is a single word of the state. */
+function queuedIn({ slots, linksAt, links }: ClusterSystem, { words }: Successor): number {
+  if (links === null) return 0;
+  return words.subarray(linksAt, slots).reduce((sum, queue, link) => sum + links.table(link).value(queue).length, 0);
 }
 
 /** The parts of states, and the messages in flight, that have been seen. */
