@@ -166,6 +166,7 @@ const faults: readonly (readonly [property: string, Protocol<Raft>, cluster?: Ru
       const verified = Math.max(role.verified, volatile.role.verified);
       return { ...step, state: { durable, volatile: { ...volatile, role: { ...volatile.role, verified } } } };
     }),
+    FIVE,
   ],
   [
     "matchesHeld",
