@@ -1,6 +1,7 @@
 /**
  * `npm run bench:node -- --jobs`: measures jobs that take a member long. For each job, it prints the processor time, the
- * longest wait of another client's put, the longest turn of the member's event loop, and the member's memory.
+ * longest wait of another client's put, the longest turn of the member's event loop, and the member's memory. It also prints how much
+ * processor time the host of a virtual machine has taken away, since the waits then say little about the member.
  */
 
 import { setTimeout as pause } from "node:timers/promises";
@@ -11,6 +12,7 @@ import { compact, deleteRange, get, grantLease, leases, put, revisionIn, snapsho
 import type { Call } from "./requests.ts";
 import { Servers } from "./servers.ts";
 import type { Kind, Memory } from "./servers.ts";
+import { watchStolenTime } from "./stolen-time.ts";
 
 /** How much data the jobs have. */
 export type Data = { readonly keys: number; readonly valueBytes: number; readonly heapMiB?: number };
@@ -23,6 +25,7 @@ type Observed = {
   /** Null for etcd, which has no event loop. */
   readonly turnMs: number | null;
   readonly memory: Memory | null;
+  readonly stolenPercent: number;
   /** Why the job was not carried out, or null. */
   readonly error: string | null;
 };
@@ -32,6 +35,8 @@ type Job = { readonly name: string; readonly run: (servers: Servers, data: Data)
 const CLIENTS = 100;
 const CONNECTIONS = 8;
 const LEASE_TTL_S = 5;
+/** A prime, so that keys this far apart are all different, and each is on another page than the one before. */
+const STRIDE = 7_919;
 /** In the cluster of three, a snapshot replaces the log after a tenth of the writes that the third member misses. */
 const SNAPSHOTS = 10;
 
@@ -49,8 +54,13 @@ const JOBS: readonly Job[] = [
   { name: "read all at once", run: ({ endpoints }) => once(endpoints, rangeOfAll()) },
   { name: "save a snapshot", run: ({ endpoints }) => once(endpoints, snapshot()) },
   {
+    name: "read a tenth, here and there",
+    run: ({ endpoints }, { keys }) =>
+      callAll(endpoints, keys / 10, "reads", (number) => get(keyOf((number * STRIDE) % keys), false)),
+  },
+  {
     name: "write a tenth again, here and there",
-    run: (servers, data) => putAllOf(data, data.keys / 10, 7_919)(servers),
+    run: (servers, data) => putAllOf(data, data.keys / 10, STRIDE)(servers),
   },
   {
     name: "delete a fifth at once",
@@ -79,7 +89,7 @@ export async function runJobs(data: Data, kinds: readonly Kind[], directoryOf: (
     process.stdout.write(`${line}\n`);
   };
   print(`${data.keys.toLocaleString("en")} keys of ${data.valueBytes} bytes`);
-  const heads = ["seconds", "processor s", "pause ms", "turn ms", "memory MiB", "+ files MiB"];
+  const heads = ["seconds", "processor s", "pause ms", "turn ms", "memory MiB", "+ files MiB", "stolen %"];
   print(`${"".padEnd(48)}${heads.map((head) => head.padStart(12)).join("")}`);
   for (const kind of kinds) {
     const servers = await Servers.start(kind, directoryOf(kind), { size: 1, sync: true, ...heapOf(data) });
@@ -102,11 +112,11 @@ function heapOf({ heapMiB }: Data): { readonly heapMiB?: number } {
 }
 
 function lineOf(kind: Kind, name: string, seen: Observed): string {
-  const { seconds, processorSeconds, pauseMs, turnMs, memory, error } = seen;
+  const { seconds, processorSeconds, pauseMs, turnMs, memory, stolenPercent, error } = seen;
   const label = `${kind}: ${name}`.padEnd(48);
   if (error !== null) return `${label}  ${error}`;
-  const rest = [pauseMs, turnMs, memory?.own ?? null, memory?.files ?? null].map(wholeOf);
-  return `${label}${[seconds.toFixed(1), processorSeconds.toFixed(1), ...rest].map((text) => text.padStart(12)).join("")}`;
+  const rest = [pauseMs, turnMs, memory?.own ?? null, memory?.files ?? null, stolenPercent].map(wholeOf);
+  return `${label}${[seconds.toFixed(2), processorSeconds.toFixed(2), ...rest].map((text) => text.padStart(12)).join("")}`;
 }
 
 function wholeOf(figure: number | null): string {
@@ -119,6 +129,7 @@ async function observed(servers: Servers, place: number, asked: number, act: () 
   // Reading the value resets it.
   await servers.longestTurnMs(place);
   const [start, processorBefore] = [performance.now(), servers.processorSeconds(place)];
+  const stolenPercent = watchStolenTime();
   const error = await act().then(
     () => null,
     (reason: unknown) => (reason instanceof Error ? reason.message : String(reason)),
@@ -131,13 +142,14 @@ async function observed(servers: Servers, place: number, asked: number, act: () 
     pauseMs,
     turnMs: await servers.longestTurnMs(place),
     memory: servers.memoryOf(place),
+    stolenPercent: stolenPercent(),
     error,
   };
 }
 
 async function started(servers: Servers): Promise<Observed> {
   await servers.kill(0);
-  const start = performance.now();
+  const [start, stolenPercent] = [performance.now(), watchStolenTime()];
   servers.restart(0);
   while (!(await isServing(servers.endpoints))) await pause(20);
   return {
@@ -146,6 +158,7 @@ async function started(servers: Servers): Promise<Observed> {
     pauseMs: null,
     turnMs: await servers.longestTurnMs(0),
     memory: servers.memoryOf(0),
+    stolenPercent: stolenPercent(),
     error: null,
   };
 }
