@@ -119,9 +119,13 @@ test("fields of messages are exchanged", () => {
   );
 });
 
-test("the search for messages to forge runs once for a cluster", () => {
-  const subject = gossiping(1, { faults: { byzantine: ["dan"] } });
-  expect(forgedMessages(subject)).toBe(forgedMessages(subject));
+test("options that are changed and used again have their own forged messages", () => {
+  const options = { ...gossiping(1, {}).options };
+  const liars = [["dan"], ["cyn", "dan"]].map((byzantine) => {
+    const forged = forgedMessages({ kind: "cluster", options: Object.assign(options, { faults: { byzantine } }) });
+    return [...new Set(forged.map(({ from }) => from))];
+  });
+  expect(liars).toEqual([["dan"], ["cyn", "dan"]]);
 });
 
 test("an unknown name is refused", () => {

@@ -26,13 +26,10 @@ const MESSAGES_MAX = 10_000;
 const EXPANDED_MAX = 3_000;
 
 /**
- * Fewer are if the states found have so many words and queued messages in all. Where each message leads to several others, a state soon has thousands,
- * and as many successors.
+ * Fewer are if the states found have so many words and queued messages in all. Where each message leads to several others, a state
+ * soon has thousands, and as many successors.
  */
 const WORDS_MAX = 2_000_000;
-
-/** By the options of a cluster. A run may build its system several times, and finding the messages takes a search. */
-const remembered = new WeakMap<Cluster["options"], readonly Envelope<Signature>[]>();
 
 /**
  * All messages that may be forged in a cluster, each with the name that it pretends to come from and its receiver.
@@ -40,12 +37,6 @@ const remembered = new WeakMap<Cluster["options"], readonly Envelope<Signature>[
  * @throws TypeError if there are too many
  */
 export function forgedMessages({ options }: Cluster): readonly Envelope<Signature>[] {
-  const messages = remembered.get(options) ?? forgedIn(options);
-  remembered.set(options, messages);
-  return messages;
-}
-
-function forgedIn(options: Cluster["options"]): readonly Envelope<Signature>[] {
   const liars = liarsOf(options);
   if (liars.length === 0) return [];
   const { byzantine = [] } = options.faults ?? {};

@@ -18,13 +18,6 @@ export type CachedRuns = {
  */
 const WRITTEN_SHARE = 1 / 8;
 
-/**
- * Once the cache is full, it takes only one of so many pages that are read (Qureshi and others, "Adaptive Insertion Policies for High
- * Performance Caching", 2007). A page that is read often soon gets in. If reads are spread over more pages than fit, most would leave
- * before their next use, and the garbage collector would have copied each of them twice.
- */
-const TAKEN_ONE_IN = 8;
-
 /** Corbató's clock (1968): a hand goes around, and removes the entries that were not used since it last passed. */
 export class PageCache {
   readonly #bytesMax: number;
@@ -33,8 +26,6 @@ export class PageCache {
   #hand = 0;
   #live = 0;
   #bytes = 0;
-  /** The number of pages that were read while there was no room. */
-  #surplus = 0;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -44,12 +35,8 @@ export class PageCache {
     return this.#bytes;
   }
 
-  /** Called when the entries of `page` were read. They may not stay if there is no room, see `TAKEN_ONE_IN`. */
+  /** Called when the entries of `page` were read. They may be removed at once if there is no space. */
   add(page: CachedRuns, runs: Parts<unknown>): void {
-    if (this.#bytes + page.memory > this.#bytesMax) {
-      this.#surplus += 1;
-      if (this.#surplus % TAKEN_ONE_IN !== 0) return;
-    }
     page.runs = runs;
     page.isRecent = true;
     this.#held.push(page);

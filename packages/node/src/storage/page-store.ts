@@ -61,8 +61,6 @@ export class PageStore {
   /** By list, since the list of a checkpoint usually becomes that of a snapshot. There may be a hundred thousand chunks. */
   readonly #numbers = new WeakMap<readonly Plain[], readonly number[]>();
   readonly #unused = new UnusedRecords();
-  /** The page that was read last, whether or not the cache has taken it: a change reads what a search has just read. */
-  #lastRead: { readonly page: StoredPage; readonly runs: Parts<unknown> } | null = null;
   #isClosed = false;
   #isRemoving = false;
 
@@ -148,11 +146,8 @@ export class PageStore {
 
   /** For `StoredPage`. */
   load(page: StoredPage, isSeldomRead: boolean): Parts<unknown> {
-    if (this.#lastRead?.page !== page) {
-      const { bytes, from } = this.#record(page);
-      this.#lastRead = { page, runs: itemsOf(bytes, from) };
-    }
-    const { runs } = this.#lastRead;
+    const { bytes, from } = this.#record(page);
+    const runs = itemsOf(bytes, from);
     // They would take the place of others.
     if (!isSeldomRead) this.#cache.add(page, runs);
     return runs;
