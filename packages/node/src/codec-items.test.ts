@@ -3,6 +3,7 @@
 import type { Plain } from "@quorate/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { TAG } from "./codec-format.ts";
 import { CodecError, decode, encode, encodeItems, isDecoded, itemsOf } from "./codec.ts";
 
 const name = fc.constantFrom("key", "value", "lease", "\u0100", "__proto__");
@@ -98,6 +99,15 @@ test("an item that is changed without being decoded has the values and the bytes
     }),
     { numRuns: 1_000 },
   );
+});
+
+test("values that were not changed are copied as they are, without being decoded", () => {
+  // Another writer's way to write 5, which this one would write in a single byte.
+  const five = [TAG.integer, 5];
+  const bytes = Buffer.from([TAG.array, 2, TAG.array, 1, ...five, TAG.array, 3, ...five, TAG.true, ...five]);
+  const [first = [], second = []] = itemsOf(bytes, 0);
+  const changed = [...encodeItems([first, second.with(1, false)])];
+  expect(changed).toEqual([TAG.array, 2, TAG.array, 1, ...five, TAG.array, 3, ...five, TAG.false, ...five]);
 });
 
 test("a value that is larger than the room for decoding is read whole", () => {

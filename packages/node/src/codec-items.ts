@@ -1,7 +1,7 @@
 /**
  * The items of an encoded list of lists, each of which is only decoded as far as it is needed. `encodeItems` copies the rest.
  *
- * No part can be read by itself, since a field's name is a number if an earlier part has the same field.
+ * Each part keeps the names of fields, since a name is a number if an earlier part has the same field.
  */
 
 import type { Plain } from "@quorate/core";

@@ -23,7 +23,7 @@ export function valuesOf({ text, names, namesBefore }: Stretch): readonly Plain[
 /** The last source of which single values were read, with these values: a change searches for what was just found. */
 let recent: { readonly source: Source; readonly values: (Plain | undefined)[] } | null = null;
 
-/** A stretch of `count` values, each of which can be read by itself. */
+/** A stretch of `count` values, which can be decoded one by one. */
 export class Source {
   readonly stretch: Stretch;
   readonly count: number;

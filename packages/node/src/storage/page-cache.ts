@@ -1,4 +1,4 @@
-/** Decides which stored pages are also in memory: the recently used ones, up to a limit. */
+/** Decides which stored pages are also in memory: those that are used again and again, up to a limit. */
 
 import type { Parts } from "../pages/page.ts";
 
@@ -18,6 +18,16 @@ export type CachedRuns = {
  */
 const WRITTEN_SHARE = 1 / 8;
 
+/**
+ * Once the cache is full, it takes only one in so many pages that are read from the disk (Qureshi and others, "Adaptive Insertion
+ * Policies for High Performance Caching", 2007). A page that is used often soon gets in. If reads are spread over more pages than
+ * fit, most would leave before their next use, and the garbage collector would have copied each of them twice.
+ */
+const TAKEN_ONE_IN = 8;
+
+/** The others stay for a moment, in this share of the cache's size beside it, since a command looks at its keys several times. */
+const PASSING_SHARE = 1 / 32;
+
 /** Corbató's clock (1968): a hand goes around, and removes the entries that were not used since it last passed. */
 export class PageCache {
   readonly #bytesMax: number;
@@ -26,6 +36,10 @@ export class PageCache {
   #hand = 0;
   #live = 0;
   #bytes = 0;
+  /** The pages that the cache has not taken, and that are still in memory: the oldest first, and their size. */
+  readonly #passing = new Set<CachedRuns>();
+  #passingBytes = 0;
+  #random = 1;
 
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax;
@@ -38,6 +52,10 @@ export class PageCache {
   /** Called when the entries of `page` were read. They may be removed at once if there is no space. */
   add(page: CachedRuns, runs: Parts<unknown>): void {
     page.runs = runs;
+    if (this.#bytes + page.memory > this.#bytesMax && !this.#isChosen()) {
+      this.#addPassing(page);
+      return;
+    }
     page.isRecent = true;
     this.#held.push(page);
     this.#live += 1;
@@ -52,11 +70,39 @@ export class PageCache {
 
   /** Called when the page is replaced, or nothing refers to it any more. */
   forget(page: CachedRuns): void {
-    if (page.runs === null) return;
+    if (page.runs === null || this.#forgetPassing(page)) return;
     this.#letGo(page);
     if (this.#held.length <= 2 * this.#live + FEW) return;
-    this.#held = this.#held.filter(({ runs }) => runs !== null);
+    this.#held = this.#held.filter((one) => this.#isHeld(one));
     this.#hand = 0;
+  }
+
+  /** By Park and Miller's generator (1993). With a simple count, a page that is read at regular intervals could always lose. */
+  #isChosen(): boolean {
+    this.#random = (this.#random * 48_271) % 2_147_483_647;
+    return this.#random % TAKEN_ONE_IN === 0;
+  }
+
+  #addPassing(page: CachedRuns): void {
+    this.#passing.add(page);
+    this.#passingBytes += page.memory;
+    for (const oldest of this.#passing) {
+      if (oldest === page || this.#passingBytes <= this.#bytesMax * PASSING_SHARE) return;
+      this.#forgetPassing(oldest);
+    }
+  }
+
+  /** Returns whether the page was one of them. */
+  #forgetPassing(page: CachedRuns): boolean {
+    if (!this.#passing.delete(page)) return false;
+    page.runs = null;
+    this.#passingBytes -= page.memory;
+    return true;
+  }
+
+  /** A forgotten page may still be in the list, and be read again. */
+  #isHeld(page: CachedRuns): boolean {
+    return page.runs !== null && !this.#passing.has(page);
   }
 
   #letGo(page: CachedRuns): void {
@@ -69,12 +115,12 @@ export class PageCache {
     if (this.#hand >= this.#held.length) this.#hand = 0;
     const page = this.#held[this.#hand];
     if (page === undefined) return;
-    if (page.runs !== null && page.isRecent) {
+    if (this.#isHeld(page) && page.isRecent) {
       page.isRecent = false;
       this.#hand += 1;
       return;
     }
-    if (page.runs !== null) this.#letGo(page);
+    if (this.#isHeld(page)) this.#letGo(page);
     // The order of pages does not matter.
     const last = this.#held.pop();
     if (last !== undefined && last !== page) this.#held[this.#hand] = last;

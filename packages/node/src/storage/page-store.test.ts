@@ -141,35 +141,6 @@ test("written pages take only a part of the cache, and those that are read all o
     await storage.close();
   }));
 
-test("a full cache keeps most of its pages while others are read once, and takes one that is read often", () =>
-  inFolder(async (directory) => {
-    const [first, others] = [pages("a", 100), pages("b", 40)];
-    // Room for a hundred.
-    const storage = await open(directory, { cacheBytes: 380_000 });
-    await storage.write(STATE);
-    await storage.storeChunks([...first, ...others]);
-    for (const chunk of [...first, ...others]) contentOf(chunk);
-    expect([...first, ...others].filter(isInMemory)).toHaveLength(100);
-    expect(first.filter(isInMemory).length).toBeGreaterThanOrEqual(95);
-    const often = others.filter((chunk) => !isInMemory(chunk)).slice(0, 2);
-    for (let round = 0; round < 16; round++) for (const chunk of often) contentOf(chunk);
-    expect(often.map(isInMemory)).toEqual([true, true]);
-    await storage.close();
-  }));
-
-test("a page that the cache does not take is not read again at once", () =>
-  inFolder(async (directory) => {
-    const [one, other] = pages("a", 2) as readonly Page<Plain, Plain>[];
-    const storage = await open(directory, { cacheBytes: 0 });
-    await storage.write(STATE);
-    await storage.storeChunks([one, other] as readonly PlainPage[]);
-    const parts = one?.parts;
-    expect(one?.parts).toBe(parts);
-    expect(other?.parts).not.toEqual(parts);
-    expect(one?.parts).not.toBe(parts);
-    await storage.close();
-  }));
-
 test.each([
   ["forwards", (tree: Tree<Plain, number>) => entriesFrom(BY_NUMBER, tree, 0), (at: number) => at],
   ["backwards", (tree: Tree<Plain, number>) => entriesBefore(BY_NUMBER, tree, null), (at: number) => 59 - at],

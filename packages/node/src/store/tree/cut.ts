@@ -34,7 +34,9 @@ function withoutBelow<T, K>(order: Order<T, K>, node: Tree<T, K>, bounds: Bounds
   if (isUnbounded(bounds)) return null;
   if ("runs" in node) {
     const left = leafWith(order, node, (entry) => !isWithin(order, entry, bounds));
-    return left === null || left === node ? left : leafAfter(node, leafOf(order, left.runs));
+    if (left === null || left === node) return left;
+    const { firsts, runs, count, bytes } = left;
+    return leafAfter(node, { firsts, parts: runs, count, bytes });
   }
   const [first, last] = endsOf(order, node, bounds);
   const children = node.children.map((child, at) => {

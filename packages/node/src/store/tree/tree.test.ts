@@ -267,10 +267,23 @@ describe("a run that was read from the disk", () => {
     depthOf(changed);
   });
 
-  test("is decoded once it is used often", () => {
+  test.each<[string, (tree: Tree<Entry, number>, key: number) => Tree<Entry, number>]>([
+    ["read", (tree, key) => (find(order, tree, key), tree)],
+    ["written", (tree, key) => put(order, tree, { key, bytes: 1, step: 1 })],
+  ])("is decoded once it is %s often", (_, use) => {
+    let tree: Tree<Entry, number> = storedLeaf();
+    for (let round = 0; round < RUN_MAX; round++) for (const key of [40, 104]) tree = use(tree, key);
+    expect(areDecoded(tree)).toEqual([false, true, false, true]);
+  });
+
+  test("stays encoded while the same entry is found again and again", () => {
     const leaf = storedLeaf();
-    for (let round = 0; round < RUN_MAX; round++) for (const key of [40, 100]) find(order, leaf, key);
-    expect(areDecoded(leaf)).toEqual([false, true, false, true]);
+    for (let round = 0; round < RUN_MAX; round++) find(order, leaf, 40);
+    expect(areDecoded(leaf)).not.toContain(true);
+  });
+
+  test("is decoded at once if many of its entries are removed", () => {
+    expect(areDecoded(removeAll(order, storedLeaf(), [40, 41, 42, 43, 44]))).toEqual([false, true, false, false]);
   });
 });
 
