@@ -35,8 +35,8 @@ type Job = { readonly name: string; readonly run: (servers: Servers, data: Data)
 const CLIENTS = 100;
 const CONNECTIONS = 8;
 const LEASE_TTL_S = 5;
-/** A prime, so that keys this far apart are all different, and each is on another page than the one before. */
-const STRIDE = 7_919;
+/** Primes, so that keys this far apart are all different, and each is on another page than the one before. */
+const STRIDE = { read: 6_007, write: 7_919 };
 /** In the cluster of three, a snapshot replaces the log after a tenth of the writes that the third member misses. */
 const SNAPSHOTS = 10;
 
@@ -56,11 +56,11 @@ const JOBS: readonly Job[] = [
   {
     name: "read a tenth, here and there",
     run: ({ endpoints }, { keys }) =>
-      callAll(endpoints, keys / 10, "reads", (number) => get(keyOf((number * STRIDE) % keys), false)),
+      callAll(endpoints, keys / 10, "reads", (number) => get(keyOf((number * STRIDE.read) % keys), false)),
   },
   {
     name: "write a tenth again, here and there",
-    run: (servers, data) => putAllOf(data, data.keys / 10, STRIDE)(servers),
+    run: (servers, data) => putAllOf(data, data.keys / 10, STRIDE.write)(servers),
   },
   {
     name: "delete a fifth at once",
