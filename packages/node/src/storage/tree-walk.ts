@@ -52,7 +52,7 @@ export function walk(given: Walk, visit: Visit): void {
   const { tree } = given;
   const count: Count = { branch: 0, leaf: 0, overflow: 0, entries: 0 };
   if (tree.depth > DEPTH_MAX) throw new FileFault(`${tree.name} has the depth ${tree.depth}`);
-  const overflow = new OverflowPages(given);
+  const overflow = new OverflowPages(given, count);
   const places: Place[] = tree.root === null ? [] : [{ page: tree.root, depth: 1, from: null, before: null }];
   for (let place = places.pop(); place !== undefined; place = places.pop()) {
     const bytes = enter(given, place.page);
@@ -135,9 +135,7 @@ function visitLeaf(
     const dataAt = dataOf(bytes, node);
     const size = bytes.readUInt32LE(node);
     if (bytes.readUInt16LE(node + 4) === BIG_DATA) {
-      const cell = overflow.cellOf(bytes, node + NODE_HEADER, dataAt, size);
-      count.overflow += overflow.pagesOf(size);
-      visit(cell);
+      visit(overflow.cellOf(bytes, node + NODE_HEADER, dataAt, size));
     } else visit({ bytes, keyAt: node + NODE_HEADER, dataAt, end: dataAt + size });
   }
 }
@@ -145,25 +143,24 @@ function visitLeaf(
 /** Values with separate pages. They are read into memory that the next value overwrites. */
 class OverflowPages {
   readonly #given: Walk;
+  readonly #count: Count;
   #bytes: Buffer = Buffer.alloc(0);
 
-  constructor(given: Walk) {
+  constructor(given: Walk, count: Count) {
     this.#given = given;
-  }
-
-  /** The number of pages for `size` bytes. */
-  pagesOf(size: number): number {
-    return Math.ceil((PAGE_HEADER + size) / this.#given.file.pageSize);
+    this.#count = count;
   }
 
   /** The key in `leaf` and its data, whose place is in `leaf` at `dataAt`. */
   cellOf(leaf: Buffer, keyAt: number, dataAt: number, size: number): Cell {
     const { file, tree } = this.#given;
     const [first, pages] = [natural(leaf, dataAt, tree.name), natural(leaf, dataAt + 16, tree.name)];
-    if (pages !== this.pagesOf(size)) {
+    // There may be more pages than needed: a value keeps those of a larger one that it replaces in the same transaction.
+    if (pages * file.pageSize < PAGE_HEADER + size) {
       throw new FileFault(`${tree.name} has ${size} bytes in ${pages} pages from ${first} on`);
     }
     claim(this.#given, first, pages);
+    this.#count.overflow += pages;
     const header = dataAt - keyAt;
     const end = header + PAGE_HEADER + size;
     if (this.#bytes.length < end) this.#bytes = Buffer.allocUnsafe(Math.max(end, 2 * this.#bytes.length));
