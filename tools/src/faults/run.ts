@@ -63,12 +63,17 @@ const MARK = "end";
 const VIOLATIONS_MAX = 20;
 const STATUS_MS = 10_000;
 
+/** If members without a planted bug show a violation, their files stay: the same seed need not show it again. */
 export async function run(options: RunOptions): Promise<Report> {
   const directory = mkdtempSync(join(tmpdir(), "quorate-faults-"));
+  let isKept = false;
   try {
-    return await runIn(directory, options);
+    const report = await runIn(directory, options);
+    isKept = report.violations.length > 0 && options.plants.length === 0;
+    return report;
   } finally {
-    rmSync(directory, { recursive: true, force: true });
+    if (isKept) options.note(`the members' files stay in ${directory}`);
+    else rmSync(directory, { recursive: true, force: true });
   }
 }
 
