@@ -19,13 +19,12 @@ export type CachedRuns = {
 const WRITTEN_SHARE = 1 / 8;
 
 /**
- * Once the cache is full, it takes only one in so many pages that are read from the disk (Qureshi and others, "Adaptive Insertion
- * Policies for High Performance Caching", 2007). A page that is used often soon gets in. If reads are spread over more pages than
- * fit, most would leave before their next use, and the garbage collector would have copied each of them twice.
+ * Once the cache is full, it takes only one in so many pages that are read from the disk. A page that is used often soon gets in. If
+ * reads are spread over more pages than fit, most would leave before their next use, and only make work for the garbage collector.
  */
 const TAKEN_ONE_IN = 8;
 
-/** The others stay for a moment, in this share of the cache's size beside it, since a command looks at its keys several times. */
+/** The others are passing: they stay for a moment, since a command looks at its keys several times. They add this share of memory. */
 const PASSING_SHARE = 1 / 32;
 
 /** Corbató's clock (1968): a hand goes around, and removes the entries that were not used since it last passed. */
@@ -77,7 +76,7 @@ export class PageCache {
     this.#hand = 0;
   }
 
-  /** By Park and Miller's generator (1993). With a simple count, a page that is read at regular intervals could always lose. */
+  /** At random: with a simple count, a page that is read at regular intervals could always lose. */
   #isChosen(): boolean {
     this.#random = (this.#random * 48_271) % 2_147_483_647;
     return this.#random % TAKEN_ONE_IN === 0;
