@@ -20,7 +20,7 @@ const BUSY_TIMES = 2;
 
 /**
  * A list of values that stay encoded. Its methods are those of an array, with positions from 0 on. A changed item shares the bytes,
- * so it has only its new values as objects. Reading a value takes about a microsecond.
+ * so it has only its new values as objects.
  */
 export class EncodedItem<T> {
   readonly #source: Source;
@@ -103,7 +103,7 @@ export class EncodedItem<T> {
  */
 export function itemsOf(bytes: Buffer, from: number): readonly (readonly Plain[] | EncodedItem<Plain>)[] {
   const list = listAt(bytes, from);
-  if (list === null) throw new CodecError("There is no list.");
+  if (list === null) throw new CodecError("The value is not a list.");
   if (list.count === 1) return [asList(decode(bytes, list.start))];
   const names: string[] = [];
   const items: EncodedItem<Plain>[] = [];

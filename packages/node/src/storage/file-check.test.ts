@@ -1,11 +1,12 @@
 /** The check must accept every file that LMDB writes: otherwise a member with sound data would not start. */
 
-import { mkdirSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { openDatabase } from "./database.ts";
+import { dataFile, openDatabase } from "./database.ts";
 import type { Operation } from "./database.ts";
 import { readRecords } from "./file-check.ts";
 import { inFolder, randomFrom, seedOfRun } from "./harness.ts";
+import { PAGE_HEADER } from "./page-file.ts";
 import { entryKey } from "./record.ts";
 
 const TRANSACTIONS = Number(process.env["QUORATE_TRANSACTIONS"] ?? 150);
@@ -51,6 +52,25 @@ function checkAfterEach(transactions: Iterable<readonly Operation[]>): Promise<v
 test.each([24, 5_000])("a large value that its own transaction replaces with %i bytes keeps its pages", (size) =>
   checkAfterEach([[put(1, 130_000), put(1, size)], [put(2, 10)], [remove(1)]]),
 );
+
+test("a value that is one byte longer than its pages is refused", () =>
+  inFolder(async (directory) => {
+    mkdirSync(directory);
+    const database = openDatabase(directory, false);
+    await database.commit([put(1, 130_000)]);
+    await database.close();
+    const file = readFileSync(dataFile(directory));
+    const pageSize = file.readUInt32LE(PAGE_HEADER + 24);
+    const room = Math.ceil((PAGE_HEADER + 130_000) / pageSize) * pageSize - PAGE_HEADER;
+    const checkWith = (size: number) => () => {
+      // A value's size stands eight bytes before its key.
+      file.writeUInt32LE(size, file.indexOf(entryKey(1)) - 8);
+      writeFileSync(dataFile(directory), file);
+      readRecords(directory, () => {});
+    };
+    expect(checkWith(room)).not.toThrow();
+    expect(checkWith(room + 1)).toThrow(`has ${room + 1} bytes in`);
+  }));
 
 test(`random transactions (QUORATE_SEED=${seed} QUORATE_TRANSACTIONS=${TRANSACTIONS})`, () => {
   const random = randomFrom(seed);
