@@ -26,6 +26,23 @@ test("clients that trust the self-signed certificate can connect", async () => {
   expect((await member.ended).code).toBe(EXIT.ok);
 });
 
+test("an idle watch is told the current revision as often as the flag says", async () => {
+  const member = workplace.start(await words("progress", "--watch-progress-notify-interval", "100ms"));
+  const { clients } = await served(member);
+  const client = new Etcd3({ hosts: clients[0] ?? "" });
+  const watcher = await client.watch().key("idle").create();
+  const { header } = await client.put("other").value("1");
+  await new Promise<void>((resolve) => {
+    watcher.on("data", (response) => {
+      if (response.header.revision === header.revision) resolve();
+    });
+  });
+  await watcher.cancel();
+  client.close();
+  member.child.kill("SIGINT");
+  expect((await member.ended).code).toBe(EXIT.ok);
+});
+
 /** Sends a write that is too large for the journal, so that it waits for the database. The answer does not matter. */
 async function writeMuch(endpoint: string): Promise<void> {
   const client = new Etcd3({ hosts: endpoint });

@@ -13,6 +13,7 @@ export const ETCD_ONLY: ReadonlyMap<string, string> = new Map([
   ],
   ["logger", "there is one kind of log: leave it out"],
   ["debug", "give --log-level debug"],
+  ["experimental-watch-progress-notify-interval", "give --watch-progress-notify-interval"],
   ["enable-pprof", "Node has a profiler of its own: node --cpu-prof"],
   ["host-whitelist", "requests from web pages are refused, unless --cors allows them"],
   ["auth-token", "there are no users: ask for client certificates with --client-cert-auth"],

@@ -2,7 +2,7 @@
 
 import { SESSION_BYTES_MAX, SESSIONS_MAX } from "../server/session-room.ts";
 import type { InitialMember, LogLevel } from "./options.ts";
-import { flag, integer, members, metricsUrls, oneOf, optional, urls, word, words } from "./values.ts";
+import { duration, flag, integer, members, metricsUrls, oneOf, optional, urls, word, words } from "./values.ts";
 import type { Value } from "./values.ts";
 
 export type FlagValues = {
@@ -18,6 +18,7 @@ export type FlagValues = {
   readonly "max-txn-ops": number;
   readonly "max-request-bytes": number;
   readonly "max-concurrent-streams": number;
+  readonly "watch-progress-notify-interval": number;
   readonly "enable-grpc-gateway": boolean;
   readonly "max-sessions": number;
   readonly "max-session-bytes": number;
@@ -155,6 +156,13 @@ export const FLAGS: { readonly [N in FlagName]: Flag<FlagValues[N]> } = {
     fallback: "10000",
     help: "maximum number of open calls of a client",
     schema: integer("streams", 1, 4_294_967_295),
+  },
+  "watch-progress-notify-interval": {
+    group: "Member",
+    takes: "<time>",
+    fallback: "10m",
+    help: "how often an idle watch is told the current revision, if its client asks for that",
+    schema: duration(100),
   },
   "enable-grpc-gateway": {
     group: "Member",

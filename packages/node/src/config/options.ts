@@ -35,6 +35,8 @@ export type NodeOptions = {
   readonly maxRequestBytes: number;
   readonly maxTxnOps: number;
   readonly maxConcurrentStreams: number;
+  /** How often an idle watch reports progress, if its client has asked for that; by default every ten minutes. */
+  readonly progressNotifyMs?: number;
   /** By default as `--max-sessions` and `--max-session-bytes`. */
   readonly maxSessions?: number;
   readonly maxSessionBytes?: number;

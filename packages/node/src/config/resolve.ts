@@ -42,6 +42,7 @@ export function optionsOf(values: FlagValues, label: Label, problems: string[]):
     maxRequestBytes: values["max-request-bytes"],
     maxTxnOps: values["max-txn-ops"],
     maxConcurrentStreams: values["max-concurrent-streams"],
+    progressNotifyMs: values["watch-progress-notify-interval"],
     maxSessions: values["max-sessions"],
     maxSessionBytes: values["max-session-bytes"],
     gateway: values["enable-grpc-gateway"],

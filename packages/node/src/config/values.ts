@@ -92,6 +92,13 @@ export const members: Value<readonly InitialMember[]> = value((text) => {
 
 export const words: Value<readonly string[]> = value((text) => ({ value: partsOf(text) }));
 
+/** A time in Go's form, as milliseconds. */
+export const duration: (minMs: number) => Value<number> = (minMs) =>
+  value((text) => {
+    const ms = readDuration(text);
+    return ms !== null && ms >= minMs ? { value: ms } : { expected: `a time such as 5s or 10m, at least ${minMs}ms` };
+  });
+
 const UNITS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
 /** Milliseconds from a duration in Go's form, such as 5m or 1h30m; null if it is invalid. */

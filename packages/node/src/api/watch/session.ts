@@ -1,5 +1,6 @@
 /** The watchers of one stream, and the messages to their client. */
 
+import { TIMER_MS_MAX } from "../../shell/clock.ts";
 import { textOf } from "../convert.ts";
 import type { ApiMember } from "../member.ts";
 import { tooManyEvents, WATCH_ERRORS } from "../errors.ts";
@@ -124,11 +125,16 @@ export class WatchSession {
 
   /** Answers a request for progress once all watchers are up to date. */
   reportWantedProgress(): void {
-    if (!this.#isProgressWanted || this.#isPaused || this.behind.size > 0) return;
-    for (const watcher of this.#watchers.values()) if (!this.#hub.isUpToDate(watcher)) return;
+    if (!this.#isProgressWanted || this.#isPaused || !this.#isUpToDate()) return;
     this.#isProgressWanted = false;
     this.#hub.wantProgress(this, false);
     this.#send({ watchId: NO_WATCHER });
+  }
+
+  #isUpToDate(): boolean {
+    if (this.behind.size > 0) return false;
+    for (const watcher of this.#watchers.values()) if (!this.#hub.isUpToDate(watcher)) return false;
+    return true;
   }
 
   #create(request: WatchCreateRequest): void {
@@ -197,7 +203,7 @@ export class WatchSession {
   }
 
   #startProgressTimer(): void {
-    const ms = this.#member.limits.progressNotifyMs ?? PROGRESS_NOTIFY_MS;
+    const ms = Math.min(this.#member.limits.progressNotifyMs ?? PROGRESS_NOTIFY_MS, TIMER_MS_MAX);
     this.#progressTimer ??= setInterval(() => this.#notifyProgress(), ms).unref();
   }
 

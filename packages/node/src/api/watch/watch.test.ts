@@ -1,6 +1,7 @@
 /** Watches through grpc-js clients: which events arrive, and in which order. */
 
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { setTimeout } from "node:timers/promises";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import type { StoreCommand } from "../../store/index.ts";
 import { bytesOf } from "../../server/backend.ts";
 import { ApiClient } from "../testing/client.ts";
@@ -245,6 +246,24 @@ test("progress is reported regularly to idle watchers that request it", async ()
   // On a busy machine, there may be reports from before the change.
   await watch.until(() => reports().filter(({ header }) => header.revision === "2").length >= 2);
   expect(reports()).toMatchObject(reports().map(() => ({ watch_id: "0", events: [] })));
+});
+
+test("an interval for progress that is too long for Node's timers does not end at once", async () => {
+  const rarely = await serve({ progressNotifyMs: 2 ** 31 });
+  const other = new ApiClient(rarely.address);
+  const stream = other.stream("Watch", "Watch");
+  onTestFinished(async () => {
+    stream.cancel();
+    other.close();
+    await rarely.close();
+  });
+  stream.send({ create_request: { key: bytes("a"), progress_notify: true } });
+  await stream.take(1);
+  // Timers fire in the order of their ends, and Node takes a timer that is too long for one of a millisecond.
+  await setTimeout(2);
+  stream.send({ progress_request: {} });
+  await stream.take(2);
+  expect(stream.responses[1]).toMatchObject({ watch_id: "-1" });
 });
 
 test("a slow reader catches up from history without a gap, and others do not wait for it", async () => {
