@@ -30,6 +30,8 @@ const leaseResponse = z.object({ ID: z.string(), TTL: long });
 const hashResponse = z.object({ hash: z.number(), compact_revision: long });
 const sessionResponse = z.object({ client_id: z.string() });
 const watchResponse = z.object({
+  header,
+  created: z.boolean(),
   canceled: z.boolean(),
   compact_revision: long,
   cancel_reason: z.string(),
@@ -46,10 +48,14 @@ export type WatchResponse = {
   /** Why the member has ended the watch, or null. `compacted` is the revision up to which events are gone. */
   readonly ended: { readonly reason: string; readonly compacted: number } | null;
   readonly events: readonly Seen[];
+  /** The revision up to which the watcher has all events now, as the member says; 0 if the response does not say. */
+  readonly progress: number;
 };
 
 export type Watch = {
   stop(): void;
+  /** Asks up to which revision the watcher has all events. */
+  askProgress(): void;
   /** Takes nothing from the connection any more, until `resume`. */
   pause(): void;
   resume(): void;
@@ -170,8 +176,13 @@ export class EtcdClient {
     stream.on("end", () => {
       onEnd("the stream has ended");
     });
-    stream.write({ create_request: { ...rangeOf(keys), start_revision: `${from}` } });
-    return { stop: () => stream.cancel(), pause: () => void stream.pause(), resume: () => void stream.resume() };
+    stream.write({ create_request: { ...rangeOf(keys), start_revision: `${from}`, progress_notify: true } });
+    return {
+      stop: () => stream.cancel(),
+      askProgress: () => void stream.write({ progress_request: {} }),
+      pause: () => void stream.pause(),
+      resume: () => void stream.resume(),
+    };
   }
 
   async member(
@@ -267,9 +278,10 @@ function requestOf(request: Request): object {
 }
 
 function readWatchResponse(response: unknown): WatchResponse {
-  const { canceled, cancel_reason: reason, compact_revision: compacted, events } = watchResponse.parse(response);
+  const { header, created, canceled, cancel_reason, compact_revision, events } = watchResponse.parse(response);
   return {
-    ended: canceled ? { reason, compacted } : null,
+    ended: canceled ? { reason: cancel_reason, compacted: compact_revision } : null,
+    progress: created || canceled ? 0 : header.revision,
     events: events.map(({ type, kv: { key, value, revision } }) => {
       return { revision, key, value: type === "PUT" ? value : null };
     }),

@@ -231,6 +231,7 @@ export class Cluster {
       maxRequestBytes: 1.5 * 1024 * 1024,
       maxTxnOps: 128,
       maxConcurrentStreams: 10_000,
+      progressNotifyMs: 100,
       maxSessions: 10_000,
       maxSessionBytes: 128 * 1024 * 1024,
       quotaBytes: 2 * 1024 ** 3,

@@ -11,6 +11,7 @@ export type Judge =
   | "largeValue"
   | "history"
   | "catchUp"
+  | "watchProgress"
   | "lease"
   | "exactlyOnce"
   | "watch"

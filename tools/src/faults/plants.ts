@@ -37,6 +37,7 @@ export type PlantName =
   | "dividedTransactions"
   | "staleVersions"
   | "skippedHistory"
+  | "earlyProgress"
   | "forgottenLeases"
   | "ignoredSessions"
   | "cutValues"
@@ -189,6 +190,15 @@ export const PLANTS: { readonly [name in PlantName]: Plant } = {
     file: "api/watch/hub.ts",
     find: "last = part.revision;",
     replace: "last = part.revision + 1;",
+  },
+  earlyProgress: {
+    about: "a request for a watch's progress is answered before the events are sent",
+    judge: "watchProgress",
+    load: ["registers", "lateWatchers"],
+    faults: [],
+    file: "api/watch/session.ts",
+    find: "if (!this.#isProgressWanted || this.#isPaused || !this.#isUpToDate()) return;",
+    replace: "if (!this.#isProgressWanted) return;",
   },
   forgottenLeases: {
     about: "a new leader ends no lease that was granted before and is not renewed",

@@ -2,6 +2,9 @@
  * Watchers that are behind. Each begins at an old revision, and some do not read for a while, so that the member has to hold back
  * thousands of events and continue from its history. Such a watcher must get every event once, in order, as the others did.
  *
+ * They also ask for their progress all the time, as Kubernetes does. A client goes on after the revision that is reported, so no event
+ * up to it may be missing at that moment.
+ *
  * A member reads its history in parts of about a thousand events. A round may have fewer, so each ends with some more.
  */
 
@@ -22,15 +25,22 @@ const REST_MS = 50;
 const ALL_PERCENT = 15;
 /** How long a watcher may read nothing. */
 const PAUSE_MS_MAX = 3_000;
-/** How long a watcher waits for the next event before it gives up, since its member may be down. */
+/** How long a watcher waits for the next response before it gives up, since its member may be down. */
 const IDLE_MS = 2_000;
 const TIMEOUT_MS = 5_000;
 /** The widths of the transactions at the end of each round: more events than a part of the history has, and then small ones. */
 const WIDTHS: readonly number[] = [...Array.from({ length: 12 }, () => 128), 1, 1];
 const SETTLE_MS = 30_000;
 
-/** The events that a watcher of `keys` saw from the revision `from` on. */
-type Replay = { readonly name: string; readonly keys: Keys; readonly from: number; readonly seen: readonly Seen[] };
+/** What a watcher of `keys` was told from the revision `from` on. */
+type Replay = {
+  readonly name: string;
+  readonly keys: Keys;
+  readonly from: number;
+  readonly seen: readonly Seen[];
+  /** The revision of each event, or the one before `from`, with the progress that was reported before the next one. */
+  readonly progress: ReadonlyMap<number, number>;
+};
 
 export class LateWatchers implements Workload {
   readonly #site: Site;
@@ -85,15 +95,21 @@ export class LateWatchers implements Workload {
 
   judge(): Verdict {
     const { events } = this.#site.timeline;
-    const wrong = this.#replays.flatMap(({ name, keys, from, seen }) => {
+    const wrong = [...this.#complaints];
+    const early: string[] = [];
+    for (const { name, keys, from, seen, progress } of this.#replays) {
+      const watcher = `a watcher of ${keys.name} from revision ${from} on at ${name}`;
+      const due = events.filter(({ key, revision }) => revision >= from && includes(keys, key));
       const last = seen.at(-1)?.revision ?? 0;
-      const due = events.filter(({ key, revision }) => revision >= from && revision <= last && includes(keys, key));
-      const difference = firstDifference(seen, due);
-      return difference === null
-        ? []
-        : [`a watcher of ${keys.name} from revision ${from} on at ${name}: ${difference} of the others`];
-    });
-    return { violations: violationsOf("catchUp", [...this.#complaints, ...wrong]), unknown: [] };
+      const difference = firstDifference(
+        seen,
+        due.filter(({ revision }) => revision <= last),
+      );
+      if (difference !== null) wrong.push(`${watcher}: ${difference} of the others`);
+      const report = firstEarlyReport(progress, from, due);
+      if (report !== null) early.push(`${watcher}: ${report}`);
+    }
+    return { violations: [...violationsOf("catchUp", wrong), ...violationsOf("watchProgress", early)], unknown: [] };
   }
 
   finish(): Promise<Verdict> {
@@ -117,19 +133,22 @@ export class LateWatchers implements Workload {
 
   /** Watches until the present is reached, and keeps what was seen. Resolves with whether it was reached. */
   async #replay(
-    of: Omit<Replay, "seen"> & { readonly pauseMs: number; readonly stop: AbortSignal | null },
+    of: Omit<Replay, "seen" | "progress"> & { readonly pauseMs: number; readonly stop: AbortSignal | null },
   ): Promise<boolean> {
     const { name, keys, from, pauseMs, stop } = of;
     const { timeline } = this.#site;
     const connections = new Connections(this.#site, TIMEOUT_MS);
     const seen: Seen[] = [];
-    let [isOver, heard] = [false, performance.now()];
+    const progress = new Map<number, number>();
+    let [isOver, heard, reached] = [false, performance.now(), 0];
     const watch = connections.to(name).watch(
       keys,
       from,
-      ({ ended, events }) => {
+      ({ ended, events, progress: reported }) => {
         heard = performance.now();
         for (const event of events) seen.push(event);
+        reached = Math.max(reached, reported);
+        if (reported > 0) progress.set(seen.at(-1)?.revision ?? from - 1, reported);
         if (ended === null) return;
         isOver = true;
         if (ended.compacted > timeline.compacted)
@@ -139,6 +158,7 @@ export class LateWatchers implements Workload {
         isOver = true;
       },
     );
+    watch.askProgress();
     if (pauseMs > 0) {
       watch.pause();
       await wait(pauseMs);
@@ -146,17 +166,32 @@ export class LateWatchers implements Workload {
       heard = performance.now();
     }
     const { latest } = timeline;
-    const isReached = (): boolean => (seen.at(-1)?.revision ?? 0) >= latest;
-    // A watcher of few keys may have nothing to see up to the present.
-    const isWaiting = (): boolean => performance.now() - heard < (keys === ALL ? IDLE_MS : IDLE_MS / 5);
-    while (!isOver && !isReached() && isWaiting() && stop?.aborted !== true) await wait(REST_MS);
+    const isReached = (): boolean => reached >= latest;
+    const isWaiting = (): boolean => performance.now() - heard < IDLE_MS;
+    while (!isOver && !isReached() && isWaiting() && stop?.aborted !== true) {
+      watch.askProgress();
+      await wait(REST_MS);
+    }
     watch.stop();
     connections.close();
-    this.#replays.push({ name, keys, from, seen });
-    if (seen.length > 0) this.#answered += 1;
+    this.#replays.push({ name, keys, from, seen, progress });
+    if (reached > 0) this.#answered += 1;
     else this.#unanswered += 1;
     return isReached();
   }
+}
+
+/** Describes the first report of a revision whose events had not all been sent; null if there is none. */
+function firstEarlyReport(progress: Replay["progress"], from: number, due: readonly Seen[]): string | null {
+  let before = from - 1;
+  for (const { revision } of due) {
+    const reported = progress.get(before) ?? 0;
+    if (revision > before && revision <= reported) {
+      return `it was told that it has all events up to revision ${reported}, but lacked those of ${revision}`;
+    }
+    before = revision;
+  }
+  return null;
 }
 
 function valueOf(transaction: number): string {

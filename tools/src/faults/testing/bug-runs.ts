@@ -3,7 +3,7 @@ import type { PlantName } from "../plants.ts";
 /** The bugs of each test run. Those in one run have different checks, and do not hide each other. */
 export const BUG_RUNS: readonly (readonly PlantName[])[] = [
   ["noSync", "lostEvents", "shortLeases", "hastySends"],
-  ["staleReads", "unequalStores", "noDatabaseSync", "wallLeases"],
+  ["staleReads", "unequalStores", "noDatabaseSync", "wallLeases", "earlyProgress"],
   ["dividedTransactions", "staleVersions", "skippedHistory", "cutValues", "ignoredSessions"],
   ["unflushedFiles", "repeatedSends", "forgivenLoss"],
 ];
