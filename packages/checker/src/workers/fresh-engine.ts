@@ -82,7 +82,7 @@ async function bundledEngine(): Promise<string> {
     write: false,
     format: "cjs",
     platform: "node",
-    // Replaces constants by their values, which saves a look-up at each use.
+    // As in the engine that the command compiles.
     minifySyntax: true,
     logLevel: "silent",
     // The engine is our own code, so the user's tsconfig.json must not apply to it.
