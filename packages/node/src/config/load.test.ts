@@ -195,10 +195,6 @@ const CLIENT_TLS = { "cert-file": "c", "key-file": "k", "listen-client-urls": "h
 describe("bad input", () => {
   test.each<readonly [Texts, string]>([
     [{ name: "a b" }, `--name is "a b": it has to be a name, without spaces, commas or =.`],
-    ...["5", "99ms", "0"].map((text): readonly [Texts, string] => [
-      { "watch-progress-notify-interval": text },
-      `--watch-progress-notify-interval is "${text}": it has to be a time such as 5s or 10m, at least 100ms.`,
-    ]),
     [{ protocol: "raf" }, `--protocol is "raf": it has to be one of raft, zab. Did you mean raft?`],
     [
       { "heartbeat-interval": "1.5" },

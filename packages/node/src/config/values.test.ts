@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import { duration } from "./values.ts";
+
+test("a time has units, and may be as long as the user likes", () => {
+  expect(["100ms", "1m30s", "8760h"].map((text) => duration(100).parse(text))).toEqual([100, 90_000, 31_536_000_000]);
+});
+
+test.each(["500", "99ms", "0", "-5s", ""])("%j is refused as a time, with the right form", (text) => {
+  const messages = duration(100)
+    .safeParse(text)
+    .error?.issues.map(({ message }) => message);
+  expect(messages).toEqual(["a time such as 5s or 10m, at least 100ms"]);
+});
