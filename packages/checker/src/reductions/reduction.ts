@@ -181,7 +181,9 @@ export class Reduction {
       for (const [name, path] of this.findings(explorer).reached) this.#reached.set(name, path);
       return this.#explore(true);
     }
-    if (shortcuts.wereMisread) return this.#explore(true);
+    // First, since a violation may exist only because of an unsound shortcut.
+    const isRefuted = this.#system instanceof ClusterSystem && shortcuts.giveUp(this.#system);
+    if (isRefuted || shortcuts.wereMisread) return this.#explore(true);
     if (ending !== null && ending.type !== "limit") {
       this.#found = this.findings(explorer).ending;
       this.#shortened = [`${shortcuts.on.join(" and ")}: the trace is shorter without them`];
@@ -189,8 +191,7 @@ export class Reduction {
       this.#shortcuts = null;
       return this.#explore(true);
     }
-    const isRefuted = this.#system instanceof ClusterSystem && shortcuts.giveUp(this.#system);
-    return isRefuted ? this.#explore(true) : explorer;
+    return explorer;
   }
 
   /** Whether the search that is going on has relied on something that is not so, by all that is known now. */

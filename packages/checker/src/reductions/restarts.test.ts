@@ -5,6 +5,7 @@ import { cluster } from "../cluster/cluster.ts";
 import type { Cluster, ClusterOptions } from "../cluster/cluster.ts";
 import { ClusterSystem } from "../cluster/system.ts";
 import { Explorer } from "../engine/explorer.ts";
+import { model, value } from "../model/model.ts";
 import { compareReduced } from "../testing/reduced.ts";
 import { Hasher } from "../values/hash.ts";
 import { DeadMessages } from "./dead-messages.ts";
@@ -34,7 +35,7 @@ const protocol: Protocol<Counter> = {
 const [ada, bob] = [nodeId("ada"), nodeId("bob")];
 const add = { type: "add" } as const;
 
-const counters = (options: Pick<Options, "always" | "observers" | "nodeSteps">): Cluster =>
+const counters = (options: Pick<Options, "always" | "observers" | "nodeSteps" | "refines">): Cluster =>
   cluster<Counter, Histories>({
     nodes: { ada: { protocol, config: null }, bob: { protocol, config: null } },
     clients: { one: { to: [ada], requests: [add, add] }, other: { to: [bob], requests: [add, add] } },
@@ -114,6 +115,26 @@ test("an error in a state that is out of reach is not reported, even if a limit 
     explorer = reduction.follow(explorer);
   }
   expect(reduction.findings(explorer).ending).toEqual({ type: "limit", limit: "max-states" });
+});
+
+test("a refinement that reads nodes is not broken by a crash and its restart in one step", () => {
+  const upAndDown = model(
+    { down: value<number>(0), crashes: value<number>(0) },
+    {
+      actions: (action) => ({
+        crash: action(({ down, crashes }) => ({ down: down + 1, crashes: crashes + 1 })),
+        restart: action(({ down }) => ({ down: down - 1 })),
+      }),
+    },
+  );
+  const refines: Options["refines"] = {
+    upAndDown: {
+      model: upAndDown,
+      as: ({ nodes, history }) => ({ down: nodes.filter(({ up }) => !up).length, crashes: history.events.length }),
+    },
+  };
+  const compared = compareReduced(counters({ observers: keeping("crash"), refines }), 1_000);
+  expect(compared).toMatchObject({ verdict: { violated: null }, on: ["dead messages", "covered states"] });
 });
 
 test("a search that did not evaluate the states that it leaves out would miss the violation", () => {

@@ -48,6 +48,30 @@ test("a history that only a reached property has read multiplies no states", () 
   expect([compared?.full, compared?.reduced]).toEqual([45, 9]);
 });
 
+test("a step that changes only an unread history still shows that a state is not quiescent", () => {
+  const beat = [{ type: "setTimer", timer: "beat" }] as const;
+  const beating: Protocol<Counter> = {
+    ...protocol,
+    start: (_, durable) => ({ state: { durable, volatile: null }, effects: beat }),
+    step: (config, state, input) =>
+      input.type === "timeout" ? { state, effects: beat } : protocol.step(config, state, input),
+  };
+  const subject = cluster<Counter, { readonly isOdd: boolean }>({
+    nodes: { ada: { protocol: beating, config: null } },
+    clients: { one: { to: [ada], requests: [add, add, add, add] } },
+    timeouts: "unlimited",
+    observers: {
+      isOdd: {
+        initial: false,
+        observe: (isOdd, event) => isOdd !== (event.type === "input" && event.input.type === "timeout"),
+      },
+    },
+    sometimes: { beats: ({ history }) => history.isOdd },
+    quiescent: { never: () => false },
+  });
+  expect(compareReduced(subject, 1_000)).toMatchObject({ verdict: { violated: null }, on: ["dead messages"] });
+});
+
 test("a property that reads a history only late in the search is found broken", () => {
   const safe = counters({ safe: (s) => s.node(bob).disk.n < 2 || s.history.crashed[0] !== ada });
   expect(compareReduced(safe, 1_000)?.verdict).toMatchObject({ violated: "safe", violatedAt: 4 });

@@ -29,7 +29,9 @@ export class UnreadHistories {
 
   /** Begins a search. Until `end`, the paused observers see no events. */
   begin(): void {
-    const { observers, historyAt, histories } = this.#system;
+    const { observers, historyAt, histories, quiescent } = this.#system;
+    // A step that changes only such a history shows that a state is not quiescent.
+    if (quiescent.length > 0) return;
     const read = partsRead(this.#system);
     // A history with one value multiplies no states.
     const isUseless = ({ table }: ObserverSlot, index: number): boolean =>

@@ -49,7 +49,13 @@ export function compareReduced(subject: Cluster, statesMax: number, withSymmetry
   if (JSON.stringify(expected) !== JSON.stringify(found)) {
     throw new Error(`the full search found ${JSON.stringify(expected)}, the reduced one ${JSON.stringify(found)}`);
   }
-  const { on } = reduction.report;
+  const { on, off } = reduction.report;
+  if (expected.violated === null) {
+    // A limit could have ended the search there, and that violation would then be reported.
+    if (off.some((why) => why.includes("the trace is shorter")))
+      throw new Error("it had found a violation for a while");
+    if (full.quiescent > 0 !== explorer.quiescent > 0) throw new Error("only one search has found a quiescent state");
+  }
   return {
     verdict: expected,
     full: full.distinct,
