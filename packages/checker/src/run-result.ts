@@ -123,7 +123,7 @@ export function resultOf(
     calls: system.calls,
     isConstrained: explorer.isConstrained,
     // Other states might have them.
-    ...(ending === null ? { missingFields: system.missingFields ?? [] } : {}),
+    ...(ending === null ? { missingFields: system.missingFields?.sentences() ?? [] } : {}),
     quiescent: reduction?.report.isCounted === true ? full.quiescent : explorer.quiescent,
     timers: system.timers(),
     workers: 1,

@@ -21,6 +21,7 @@ import { run, SubjectError } from "../run.ts";
 import type { RunResult } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { counting, countingCluster } from "../testing/counting.ts";
+import { MISSPELT, misspeltCounter } from "../testing/misspelt.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { Checkpoints } from "./checkpoints.ts";
@@ -204,6 +205,37 @@ test("a checkpoint that can't be saved at all ends the run", async () => {
   const checkpoint = { ...place(), file: join(place().file, "search") };
   writeFileSync(join(checkpoint.file, ".."), "a file, not a folder");
   await expect(run(countingCluster(), { checkpoint })).rejects.toThrow("the checkpoint can't be saved");
+});
+
+test("a search that was saved after any state goes on on the disk to the same result", async () => {
+  const grid = (): Model =>
+    model(
+      { x: value<number>(0), y: value<number>(0) },
+      {
+        actions: (action) => ({
+          move: action({ axis: ["x", "y"] as const, by: [1, -1] }, (state, { axis, by }) => {
+            const next = state[axis] + by;
+            return next >= 0 && next < 5 ? { [axis]: next } : undefined;
+          }),
+        }),
+        always: { outOfCorner: ({ x, y }) => x + y < 8 },
+      },
+    );
+  const { distinct, generated, depth, properties } = await run(grid());
+  for (let expanded = 1; expanded < 12; expanded++) {
+    const [checkpoint, system] = [place(), systemOf(grid())];
+    const explorer = new Explorer(system);
+    explorer.advance(expanded);
+    new Checkpoints(checkpoint, system, explorer).save();
+    const continued = await run(grid(), { checkpoint, disk: { folder, statesInMemory: 10 } });
+    expect(continued, `after ${expanded} states`).toMatchObject({ distinct, generated, depth, properties });
+  }
+});
+
+test("a misspelt field that was noticed before the checkpoint is reported after it", async () => {
+  const checkpoint = place();
+  await run(misspeltCounter(), { checkpoint, depthMax: 3 });
+  expect((await run(misspeltCounter(), { checkpoint })).missingFields).toEqual([MISSPELT]);
 });
 
 test("a continued search that fills the memory already goes on on the disk at once", async () => {

@@ -7,6 +7,7 @@ import { existsSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
 import type { Explorer, SavedSearch } from "../engine/explorer.ts";
 import type { System } from "../engine/system.ts";
+import type { MissingFields } from "../values/missing-fields.ts";
 import { readArrays, writeArrays } from "./file.ts";
 import { makeFolder } from "../folders.ts";
 
@@ -31,6 +32,7 @@ interface Head {
   readonly format: typeof FORMAT;
   readonly identity: Identity;
   readonly memory: unknown;
+  readonly missingFields?: ReturnType<MissingFields["save"]>;
   readonly search: Omit<SavedSearch, "arrays">;
   readonly seconds: number;
 }
@@ -98,6 +100,7 @@ export class Checkpoints {
       format: FORMAT,
       identity: this.#place.identity,
       memory: this.#system.memory?.save(),
+      missingFields: this.#system.missingFields?.save() ?? [],
       search,
       seconds: this.secondsBefore + (now - this.#started) / 1000,
     };
@@ -114,8 +117,9 @@ export class Checkpoints {
       if (error instanceof CheckpointError) throw error;
       throw new CheckpointError(`${file} is not a checkpoint: ${reasonOf(error)}; name another file`);
     }
-    const { memory, search, seconds } = read.head;
+    const { memory, missingFields = [], search, seconds } = read.head;
     this.#system.memory?.load(memory);
+    this.#system.missingFields?.load(missingFields);
     this.#explorer.load({ ...search, arrays: read.arrays });
     this.secondsBefore = seconds;
   }

@@ -4,6 +4,7 @@ import { IdMap } from "../engine/id-map.ts";
 import { ABSENT } from "../engine/pair-map.ts";
 import type { ActionDescription } from "../engine/system.ts";
 import type { Outcomes } from "./outcomes.ts";
+import type { Sides } from "./sides.ts";
 
 /** The events of a message other than its delivery; a forged one arrives although no node has sent it. */
 type Fate = "lose" | "duplicate" | "forge";
@@ -15,7 +16,7 @@ const BUDGETED: ReadonlySet<string> = new Set(["timeout", "lose", "duplicate", "
 interface Cast {
   readonly nodes: readonly string[];
   readonly clients: readonly string[];
-  readonly sides: readonly (readonly string[])[];
+  readonly sides: Sides;
 }
 
 export class ClusterActions {
@@ -132,7 +133,7 @@ export class ClusterActions {
       case "lose":
         return { name, details: { ...this.#outcomes.envelopes.value(detail) } };
       case "partition":
-        return { name, details: { side: sides[detail] ?? [] } };
+        return { name, details: { side: sides.at(detail) } };
       case "heal":
       case "start":
       case "synchronise":

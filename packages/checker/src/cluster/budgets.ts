@@ -123,14 +123,3 @@ function timeoutBudgets(timeouts: NonNullable<Cluster["options"]["timeouts"]>): 
   if (typeof timeouts !== "object") return { [ALL_TIMEOUTS]: timeouts };
   return Object.fromEntries(Object.entries(timeouts).map(([timer, budget]) => [timeoutBudget(timer), budget ?? 0]));
 }
-
-/** Every way to divide `nodes` into two sides that are not empty, each named by the first node's side. */
-export function sidesOf(nodes: readonly string[]): readonly (readonly string[])[] {
-  const [first, ...rest] = nodes;
-  if (first === undefined) return [];
-  const sides: (readonly string[])[] = [];
-  for (let mask = 0; mask < 2 ** rest.length - 1; mask++) {
-    sides.push([first, ...rest.filter((_, index) => (mask >>> index) % 2 === 1)]);
-  }
-  return sides;
-}

@@ -28,10 +28,11 @@ import type {
 import type { Table } from "../engine/table.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { Hasher } from "../values/hash.ts";
+import type { MissingFields } from "../values/missing-fields.ts";
 import { callTwice, internResult } from "../values/purity.ts";
 import { ClusterActions } from "./actions.ts";
 import { duePlaces, PLACES_A_WORD } from "./bag.ts";
-import { ConditionsTable, sidesOf } from "./budgets.ts";
+import { ConditionsTable } from "./budgets.ts";
 import type { BudgetLine } from "./budgets.ts";
 import { Clients } from "./clients.ts";
 import { networkOf } from "./cluster.ts";
@@ -51,6 +52,7 @@ import type { Option } from "./options.ts";
 import { IMPOSSIBLE, IS_IDLE, NOTHING_HAPPENS, Outcomes, RECORD } from "./outcomes.ts";
 import { clusterPredicates } from "./predicates.ts";
 import { RefinedParts } from "./refined-parts.ts";
+import { Sides } from "./sides.ts";
 import { NONE, SuccessorWriter } from "./successors.ts";
 import { SynchronousPhase } from "./synchronous-phase.ts";
 import { Clocks } from "./synchrony.ts";
@@ -92,7 +94,7 @@ export class ClusterSystem implements System, ClusterLayout {
   readonly #clients: Clients;
   readonly #actions: ClusterActions;
   readonly #options: NodeOptions;
-  readonly #sides: readonly (readonly string[])[];
+  readonly #sides: Sides;
   /** Whether the network is a set, so that delivery removes nothing. */
   readonly #isSet: boolean;
   readonly #forgeries: Forgeries;
@@ -133,7 +135,7 @@ export class ClusterSystem implements System, ClusterLayout {
     this.#sleeps = !this.#loses && !this.#duplicates && forged.length === 0;
     this.#cuts = (options.faults?.partitions ?? 0) !== 0;
     this.#isPlain = !this.#loses && !this.#duplicates && !this.#cuts;
-    this.#sides = sidesOf(this.nodeNames);
+    this.#sides = new Sides(this.nodeNames);
     const cast = { nodes: this.nodeNames, clients: Object.keys(options.clients ?? {}), sides: this.#sides };
     this.#actions = new ClusterActions(this.outcomes, cast);
     this.#options = new NodeOptions(this.outcomes, this.#actions, this.conditions, options.persistence);
@@ -318,8 +320,8 @@ export class ClusterSystem implements System, ClusterLayout {
     return partsOf(this);
   }
 
-  get missingFields(): readonly string[] {
-    return this.#hasher.missingFields?.sentences((text) => this.#hasher.hasMet(text)) ?? [];
+  get missingFields(): MissingFields | null {
+    return this.#hasher.missingFields;
   }
 
   get memory(): SystemMemory {
@@ -474,8 +476,8 @@ export class ClusterSystem implements System, ClusterLayout {
     }
     const left = this.conditions.spend(conditions, this.conditions.line("partitions"));
     if (left === ABSENT) return;
-    for (const [index, side] of this.#sides.entries()) {
-      const next = this.conditions.withSide(left, side);
+    for (let index = 0; index < this.#sides.count; index++) {
+      const next = this.conditions.withSide(left, this.#sides.at(index));
       this.#emit(sink, NONE, 0, NOTHING_HAPPENS, NONE, next, this.#actions.named("partition"), index);
     }
   }

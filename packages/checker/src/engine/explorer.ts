@@ -428,6 +428,8 @@ export class Explorer implements Sink {
     this.#log.load(parents, rest.slice(frontier + log) as Uint16Array[], expanded + queued);
     this.#levelEnd = levelEnd;
     this.#parent = expanded - 1;
+    // In the middle of a level, the pause before the next one is still to come.
+    this.#mayDescend = !this.#isOneOfSeveral || expanded === levelEnd;
     // Which transitions may sleep depends on what refinements had read, and a new process does not know that. The waiting states
     // are those of the next level, and often the rest of this one.
     this.#mustWake = this.#system.refines.length > 0;

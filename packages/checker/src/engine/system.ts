@@ -6,6 +6,7 @@
  */
 
 import type { Plain } from "@quorate/core";
+import type { MissingFields } from "../values/missing-fields.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { Cursor } from "./frontier.ts";
 import { Notes } from "./notes.ts";
@@ -171,8 +172,8 @@ export interface System {
   timeouts(sink: Sink): void;
   /** The parts of a state, with all values that were computed for them so far. */
   readonly parts: readonly Part[];
-  /** Sentences on fields that functions look for, and that no state has had so far, see `MissingFields`. */
-  readonly missingFields?: readonly string[];
+  /** The fields that functions have looked for in vain, if the report needs them. */
+  readonly missingFields?: MissingFields | null;
   /** Absent if a search of this system can't be continued by another process. */
   readonly memory?: SystemMemory;
   /** The state at `cursor`, for reports. */

@@ -28,6 +28,7 @@ import type { RefinementPredicate } from "../refinement/predicates.ts";
 import { encode } from "../values/encode.ts";
 import { deepFreeze } from "../values/freeze.ts";
 import { Hasher } from "../values/hash.ts";
+import type { MissingFields } from "../values/missing-fields.ts";
 import { callTwice, givenAtOnce, internResult, show } from "../values/purity.ts";
 import { choicesOf } from "./choices.ts";
 import { ExpandedState } from "./expanded-state.ts";
@@ -228,8 +229,8 @@ export class ModelSystem implements System {
     return this.layout.parts;
   }
 
-  get missingFields(): readonly string[] {
-    return this.#hasher.missingFields?.sentences((text) => this.#hasher.hasMet(text)) ?? [];
+  get missingFields(): MissingFields | null {
+    return this.#hasher.missingFields;
   }
 
   get memory(): SystemMemory {

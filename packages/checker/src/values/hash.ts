@@ -57,11 +57,11 @@ export class Hasher {
   /** @param seed hashes with another seed are unrelated: values that collide with one do not with the next */
   constructor(seed = 0, noticesMissingFields = true) {
     this.#seed = scrambled(seed + SPREAD);
-    this.missingFields = noticesMissingFields ? new MissingFields() : null;
+    this.missingFields = noticesMissingFields ? new MissingFields((text) => this.#hasMet(text)) : null;
   }
 
   /** Whether a text may have been in a value so far, or the name of a field. */
-  hasMet(text: string): boolean {
+  #hasMet(text: string): boolean {
     return this.#texts.has(text) || this.#texts.size >= REMEMBERED_SIZE_MAX || text.length > REMEMBERED_LENGTH_MAX;
   }
 

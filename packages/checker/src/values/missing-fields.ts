@@ -18,6 +18,12 @@ interface Missing {
 export class MissingFields {
   /** By reader and field. */
   readonly #missing = new Map<string, Missing>();
+  readonly #occurs: (text: string) => boolean;
+
+  /** @param occurs whether a text occurs in any state, as a field or a value */
+  constructor(occurs: (text: string) => boolean) {
+    this.#occurs = occurs;
+  }
 
   /** A view of a plain value that notes which missing fields `reader` reads. */
   watched<T>(value: T, reader: string): T {
@@ -32,11 +38,20 @@ export class MissingFields {
     return view(value) as T;
   }
 
-  /** A sentence for each field that no state has. @param occurs whether a text occurs in any state, as a field or a value */
-  sentences(occurs: (text: string) => boolean): readonly string[] {
+  /** A sentence for each field that no state has. */
+  sentences(): readonly string[] {
     return [...this.#missing.values()]
-      .filter(({ field }) => !occurs(field))
+      .filter(({ field }) => !this.#occurs(field))
       .map(({ reader, field, names }) => `${reader} reads ${field}, which no state has.${didYouMean(field, names)}`);
+  }
+
+  /** What was noted so far. A search that is continued need not call these functions again. */
+  save(): readonly (readonly [string, Missing])[] {
+    return [...this.#missing];
+  }
+
+  load(saved: readonly (readonly [string, Missing])[]): void {
+    for (const [key, missing] of saved) this.#missing.set(key, missing);
   }
 
   #read(record: object, field: string | symbol, reader: string): unknown {

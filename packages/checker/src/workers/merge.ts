@@ -40,6 +40,7 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     passedOver: sum(({ passedOver }) => passedOver),
     calls: sum(({ calls }) => calls),
     isConstrained: results.some(({ isConstrained }) => isConstrained),
+    missingFields: missingFieldsOf(results),
     quiescent: sum(({ quiescent }) => quiescent),
     reduction: null,
     timers: {
@@ -73,6 +74,12 @@ function propertiesOf(
       .sort((a, b) => (a.trace?.length ?? 0) - (b.trace?.length ?? 0));
     return reached[0] ?? { name, kind, verdict: isWhole ? "unreached" : "unknown", trace: null };
   });
+}
+
+/** A field is missing only if no search has met it in its states. */
+function missingFieldsOf(results: readonly RunResult[]): readonly string[] {
+  const [first = [], ...others] = results.map(({ missingFields = [] }) => missingFields);
+  return first.filter((sentence) => others.every((own) => own.includes(sentence)));
 }
 
 /** Adds up the actions by name, since each search numbers them in its own order. */

@@ -1,6 +1,11 @@
 import { expect, test } from "vitest";
 import { countingCluster } from "../testing/counting.ts";
 import { runInParts } from "../testing/in-parts.ts";
+import { MISSPELT, misspeltCounter } from "../testing/misspelt.ts";
+
+test("several searches report a misspelt field once", async () => {
+  expect((await runInParts(misspeltCounter(), 2, 1)).missingFields).toEqual([MISSPELT]);
+});
 
 test("several searches reserve memory for the expected states when they are divided", async () => {
   const visitedBytes = async (divideAt: number): Promise<number> =>
