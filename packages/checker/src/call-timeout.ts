@@ -5,6 +5,9 @@ import type { RunningScriptOptions } from "node:vm";
 import { isMainThread } from "node:worker_threads";
 import { restoreDate } from "./values/clock.ts";
 
+/** The time that one call of a function may take. */
+export const CALL_MILLISECONDS_MAX = 30_000;
+
 const WORK = Symbol.for("quorate.work");
 const script = new Script(`globalThis[Symbol.for("quorate.work")]()`);
 

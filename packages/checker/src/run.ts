@@ -18,7 +18,7 @@ import type { Model } from "./model/model.ts";
 import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
 import type { CheckpointPlace } from "./checkpoint/checkpoints.ts";
 import { Reduction } from "./reductions/reduction.ts";
-import { returnsWithin, runUntilStopped } from "./call-timeout.ts";
+import { CALL_MILLISECONDS_MAX, returnsWithin, runUntilStopped } from "./call-timeout.ts";
 import { resultOf } from "./run-result.ts";
 import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
 import { pileIn } from "./report/pile.ts";
@@ -61,8 +61,7 @@ const SLICE_STATES_MAX = 2_000;
 const SLICE_MILLISECONDS = 20;
 /** After so many milliseconds the event loop runs, which also reports progress. Shorter turns cost time, see `returnsWithin`. */
 const TURN_MILLISECONDS = 200;
-/** The time that one call of a function may take, and how far it may exceed the time limit. */
-const CALL_MILLISECONDS_MAX = 30_000;
+/** How far a call may exceed the time limit. */
 const GRACE_MILLISECONDS = 500;
 
 /**

@@ -1,6 +1,7 @@
 /** `quorate-check replay` runs a saved counterexample again with today's code. */
 
 import { existsSync, readFileSync } from "node:fs";
+import { CALL_MILLISECONDS_MAX, returnsWithin } from "../call-timeout.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { claimOf } from "../diagram/claim.ts";
 import type { Diagram } from "../diagram/diagram.ts";
@@ -22,7 +23,9 @@ import { systemOf } from "../subject.ts";
 import { fromItf } from "../trace/itf.ts";
 import type { TraceOrigin } from "../trace/itf.ts";
 import { replay } from "../trace/replay.ts";
+import type { ReplayResult } from "../trace/replay.ts";
 import type { Trace } from "../trace/trace.ts";
+import { lastCall } from "../values/purity.ts";
 import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -56,7 +59,7 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
   const spec = await loadOrigin(origin, files);
   const { parameters } = setting(spec, null, origin.spec, origin.parameters);
   const subject = buildSpec(origin.spec, spec, parameters);
-  const result = replay(systemOf(subject), trace, origin);
+  const result = replayInTime(subject, trace, origin);
   if (result.trace.length > 0) reportSteps(console, result.trace);
   if (result.verdict !== "diverged") {
     const how = {
@@ -87,6 +90,20 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
         ? await searchAgain(console, spec, parameters, origin, trace.length, options)
         : EXIT.expectation;
   }
+}
+
+/** Each step has this time besides that of one slow call, so that the longest traces end in time. */
+const STEP_MILLISECONDS = 100;
+
+/** @throws UserError if a function of the spec does not return */
+function replayInTime(subject: Cluster | Model, trace: Trace, origin: TraceOrigin): ReplayResult {
+  const results: ReplayResult[] = [];
+  const milliseconds = CALL_MILLISECONDS_MAX + trace.length * STEP_MILLISECONDS;
+  returnsWithin(milliseconds, () => results.push(replay(systemOf(subject), trace, origin)));
+  const [result] = results;
+  if (result !== undefined) return result;
+  const seconds = Math.round((performance.now() - lastCall.at) / 1000);
+  throw new UserError(EXIT.evaluation, `${origin.spec}: ${lastCall.name} has not returned for ${seconds} s.`);
 }
 
 /**

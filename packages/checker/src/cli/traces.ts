@@ -3,7 +3,7 @@
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { isPath } from "../catalog/catalog.ts";
 import { keyOf } from "../properties.ts";
-import type { RunResult } from "../run.ts";
+import type { PropertyResult, RunResult } from "../run.ts";
 import type { ParameterValues } from "../spec.ts";
 import { itfPieces } from "../trace/itf.ts";
 import type { Console } from "../report/console.ts";
@@ -37,8 +37,7 @@ export function saveTraces(
     if (verdict !== "violated" || trace === null) continue;
     // A named file gets the first one; several properties of runs may break.
     const isNamed = target.file !== null && saved.size === 0;
-    const isTaken = [...saved.values()].includes(join(FOLDER, fileName(target, name)));
-    const file = isNamed ? target.file : join(FOLDER, fileName(target, isTaken ? `${name}-${kind}` : name));
+    const file = isNamed ? target.file : freeFile(target, { name, kind }, [...saved.values()]);
     const origin = { spec: specFrom(file, target.spec), parameters: target.parameters, property: name, kind };
     const mutant = target.mutant === undefined ? {} : { mutant: target.mutant };
     const fault = write(file, itfPieces(trace, { ...origin, ...mutant }, ending?.loop));
@@ -85,6 +84,20 @@ export function specNamedIn(trace: string, spec: string): string {
 function asPath(path: string): string {
   const parts = path.split(sep).join("/");
   return isPath(parts) ? parts : `./${parts}`;
+}
+
+/** A file that is not taken. Names of properties may be the same, or differ only in what the name of a file leaves out. */
+function freeFile(
+  target: TraceTarget,
+  { name, kind }: Pick<PropertyResult, "name" | "kind">,
+  taken: readonly string[],
+): string {
+  for (let attempt = 0; ; attempt++) {
+    const property = [name, `${name}-${kind}`][attempt] ?? `${name}-${kind}-${attempt}`;
+    const file = join(FOLDER, fileName(target, property));
+    // Some file systems ignore the case.
+    if (!taken.some((other) => other.toLowerCase() === file.toLowerCase())) return file;
+  }
 }
 
 function fileName({ spec, model, mutant }: TraceTarget, property: string): string {

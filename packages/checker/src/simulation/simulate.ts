@@ -4,7 +4,7 @@
  */
 
 import { setImmediate as yieldToEvents } from "node:timers/promises";
-import { returnsWithin } from "../call-timeout.ts";
+import { CALL_MILLISECONDS_MAX, returnsWithin } from "../call-timeout.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { strayTimeout } from "../cluster/timers.ts";
 import type { Part, System } from "../engine/system.ts";
@@ -60,8 +60,6 @@ export interface SimulationResult extends SimulationProgress {
 const STEPS_MAX = 500;
 /** The event loop runs after so many milliseconds. */
 const TURN_MILLISECONDS = 50;
-/** The time that one call of a function may take. */
-const CALL_MILLISECONDS_MAX = 30_000;
 
 /** Makes random runs until a property breaks or a limit is reached. @throws SubjectError if the subject can't be explored */
 export async function simulate(

@@ -50,6 +50,14 @@ async function replayed(before: Changes, after: Changes): Promise<ReplayResult> 
   return replay(systemOf(counter(after)), trace, property);
 }
 
+test("a deadlock is none any more once a quiescent property describes how runs end", async () => {
+  const { trace, ...property } = await violationOf({});
+  const { options, ...rest } = counter({});
+  const ending: Model = { ...rest, options: { ...options, quiescent: { ends: () => true } } };
+  expect((await run(ending)).verdict).toBe("holds");
+  expect(replay(systemOf(ending), trace, property).verdict).toBe("holds");
+});
+
 const small = { bound: 2 };
 const short = { by: 2, stride: 2 };
 

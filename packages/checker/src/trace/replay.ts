@@ -81,7 +81,8 @@ function follow(system: System, { action, state }: TraceStep, initial: boolean):
 }
 
 function breaks(system: System, { property, kind }: { readonly property: string; readonly kind: string }): boolean {
-  if (kind === "deadlock") return successorsOf(system, false).length === 0;
+  // As in a search, `quiescent` properties decide whether a state without successors is a proper end.
+  if (kind === "deadlock") return system.quiescent.length === 0 && successorsOf(system, false).length === 0;
   if (kind === "quiescent" && !new Quiescence(system).isHere()) return false;
   // A step property and a property of node steps may have the same name.
   return predicatesOf(system, kind).some((predicate) => predicate.name === property && !predicate.test());
