@@ -100,7 +100,7 @@ export class JournaledDatabase implements Database {
   async commitBeside(operations: readonly Operation[]): Promise<void> {
     this.#demandSound();
     try {
-      await this.#database.commit(operations);
+      await this.#database.commit(lastOfEachKey(operations));
     } catch (error) {
       this.#failure ??= { error };
       throw error;
@@ -184,13 +184,23 @@ export class JournaledDatabase implements Database {
   }
 
   #give(operations: readonly Operation[]): Promise<void> {
-    return this.#database.commit([...operations, this.#valid(this.#number)]);
+    return this.#database.commit(lastOfEachKey([...operations, this.#valid(this.#number)]));
   }
 
   /** Records that the data of the journals before `number` are in the database. */
   #valid(number: number): Operation {
     return { type: "put", key: JOURNAL_KEY, bytes: seal(JOURNAL_KEY, { number }) };
   }
+}
+
+/**
+ * The same change with one operation for each key. If a transaction writes a large value and then frees its pages again, LMDB's binding
+ * (3.5) may spoil its list of free pages, and a later commit fails.
+ */
+function lastOfEachKey(operations: readonly Operation[]): readonly Operation[] {
+  const last = new Map<string, Operation>();
+  for (const operation of operations) last.set(operation.key.toString("latin1"), operation);
+  return last.size === operations.length ? operations : [...last.values()];
 }
 
 function isLarge(sectors: number, operations: readonly Operation[]): boolean {

@@ -1,0 +1,26 @@
+import { mkdirSync } from "node:fs";
+import { expect, test } from "vitest";
+import type { Operation } from "../database.ts";
+import { inFolder } from "../harness.ts";
+import { entryKey, JOURNAL_KEY } from "../record.ts";
+import { JournaledDatabase } from "./journaled.ts";
+
+const put = (key: number, text: string): Operation => ({ type: "put", key: entryKey(key), bytes: Buffer.from(text) });
+const remove = (key: number): Operation => ({ type: "remove", key: entryKey(key) });
+
+test("a transaction of the database has only the last operation for each key", () =>
+  inFolder(async (directory) => {
+    mkdirSync(directory);
+    const transactions: (readonly Operation[])[] = [];
+    const commit = async (operations: readonly Operation[]): Promise<void> =>
+      void transactions.push(operations.filter(({ key }) => !key.equals(JOURNAL_KEY)));
+    const journaled = await JournaledDatabase.open(directory, { commit, close: async () => {} }, false, null, []);
+    await journaled.commitBeside([put(7, "gone"), remove(7)]);
+    await journaled.commit([put(1, "first"), put(2, "gone"), remove(3)]);
+    await journaled.commit([put(1, "second"), remove(2), put(3, "back"), put(4, "once")]);
+    await journaled.close();
+    expect(transactions.slice(-2)).toEqual([
+      [remove(7)],
+      [put(1, "second"), remove(2), put(3, "back"), put(4, "once")],
+    ]);
+  }));
