@@ -72,6 +72,21 @@ test("a value that is one byte longer than its pages is refused", () =>
     expect(checkWith(room + 1)).toThrow(`has ${room + 1} bytes in`);
   }));
 
+test.each([0x4000, 0x8000])("a page with the flag %i, which keeps LMDB from writing it, is refused", (flag) =>
+  inFolder(async (directory) => {
+    mkdirSync(directory);
+    const database = openDatabase(directory, false);
+    await database.commit([put(1, 10)]);
+    await database.close();
+    const file = readFileSync(dataFile(directory));
+    const pageSize = file.readUInt32LE(PAGE_HEADER + 24);
+    const flagsAt = Math.floor(file.lastIndexOf(entryKey(1)) / pageSize) * pageSize + 18;
+    file.writeUInt16LE(file.readUInt16LE(flagsAt) | flag, flagsAt);
+    writeFileSync(dataFile(directory), file);
+    expect(() => readRecords(directory, () => {})).toThrow("is of another kind");
+  }),
+);
+
 test(`random transactions (QUORATE_SEED=${seed} QUORATE_TRANSACTIONS=${TRANSACTIONS})`, () => {
   const random = randomFrom(seed);
   const sizeOf = (): number => 1 + random([30, 30, 300, 300, 300, 2_100, 9_000, 70_000][random(8)] ?? 1);

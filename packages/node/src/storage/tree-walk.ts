@@ -6,8 +6,11 @@ import type { Meta, PageFile, Tree } from "./page-file.ts";
 const BRANCH = 0x01;
 const LEAF = 0x02;
 const OVERFLOW = 0x04;
-/** Flags above these belong to a transaction in progress. A page on the disk may still have them. */
-const KINDS = 0x0fff;
+/**
+ * The flags of a page that have to be those of its kind. The other two belong to a transaction in progress, and may be left. LMDB never
+ * writes a page with one of the highest two, so it would not write a changed copy of that page either.
+ */
+const KINDS = 0xcfff;
 const NODE_HEADER = 8;
 /** The node's data contain the number, the transaction and the count of separate pages with the value. */
 const BIG_DATA = 0x01;
