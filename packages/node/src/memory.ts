@@ -119,6 +119,8 @@ export type MemoryShares = {
   readonly logBytes: number;
   /** The memory for data that are also on the disk. */
   readonly cacheBytes: number;
+  /** The maximal size of the index of the keys. While keys are deleted, they are in it twice. */
+  readonly indexBytes: number;
   /** The maximal size of changed data that are not on the disk yet. They take about twice as much memory. */
   readonly changedBytes: number;
   /** The maximal size of all answers to clients that are put together at the same time. */
@@ -132,6 +134,7 @@ export function memoryShares(heapBytes: number = getHeapStatistics().heap_size_l
   return {
     logBytes: Math.min(256 * MEBIBYTE, heapBytes / 8),
     cacheBytes: Math.min(128 * MEBIBYTE, heapBytes / 8),
+    indexBytes: heapBytes / 6,
     changedBytes: Math.min(128 * MEBIBYTE, heapBytes / 16),
     answerBytes: heapBytes / 4,
     pendingBytes: heapBytes / 3,

@@ -11,6 +11,9 @@ import type { ForwardVerdict } from "./proposals.ts";
 import type { ReplicationListener } from "./replication-listener.ts";
 import type { AddressedCommand, Replication } from "./replication-types.ts";
 
+/** Why a member has no space for more data. */
+export type Shortage = "quota" | "memory" | "index";
+
 /** A member's events, for logs and metrics. */
 export type MemberEvents = {
   onLeader(leader: MemberId | null, term: number): void;
@@ -26,7 +29,7 @@ export type MemberEvents = {
   onPause(ms: number): void;
   onHung(isHung: boolean): void;
   /** This member raises the alarm NOSPACE, after which all members refuse writes. Optional, as above. */
-  onSpaceAlarm?(shortage: "quota" | "memory"): void;
+  onSpaceAlarm?(shortage: Shortage): void;
   /** An input that no correct member of this version sends. */
   onStrange(what: string, details: { readonly [name: string]: Plain }): void;
   /** An error after which the member tries again by itself. */

@@ -3,11 +3,12 @@ import { storeMachine } from "../store/index.ts";
 import type { StoreCommand, StoreResult } from "../store/types.ts";
 import { put } from "../store/testing/requests.ts";
 import { SpaceAlarm } from "./quota.ts";
+import type { SpaceAlarmOptions } from "./quota.ts";
 
 const memberId = "00000000000000a1";
 
 /** A member's alarm, and the results of its proposals. */
-function rig(quotaBytes = 0) {
+function rig(quotaBytes = 0, more: Partial<SpaceAlarmOptions> = {}) {
   const raised: string[] = [];
   let store = storeMachine.initial;
   const waiting: { readonly command: StoreCommand; readonly settle: (error: Error | null) => void }[] = [];
@@ -27,6 +28,7 @@ function rig(quotaBytes = 0) {
         };
         waiting.push({ command, settle });
       }),
+    ...more,
   });
   const apply = (command: StoreCommand): void => {
     store = storeMachine.apply(store, command, 1).state;
@@ -61,6 +63,18 @@ test("an alarm that can't be raised fails the waiting writes, and is repeated wi
   const again = alarm.refusalOf(write);
   waiting[1]?.settle(null);
   expect(await again).toEqual(refused);
+});
+
+test.each([
+  { keyBytes: 20_000, valueBytes: 0, accepted: 10, reasons: ["index"] },
+  { keyBytes: 10, valueBytes: 20_000, accepted: 50, reasons: [] },
+])("keys of $keyBytes bytes are accepted while their index has room", ({ keyBytes, valueBytes, accepted, reasons }) => {
+  const { alarm, apply, raised } = rig(1e9, { indexBytes: 190_000, memoryFullMs: () => 0 });
+  let count = 0;
+  for (; count < 50 && alarm.refusalOf(write) === null; count++) {
+    apply(put(`${count}`.padEnd(keyBytes, "k"), "v".repeat(valueBytes)));
+  }
+  expect([count, raised]).toEqual([accepted, reasons]);
 });
 
 test.each([

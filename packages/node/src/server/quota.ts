@@ -1,7 +1,8 @@
 /** Refuses writes when the data have reached their maximum size, or this process is running out of memory. */
 
-import type { MemberEvents } from "./member-options.ts";
-import { alarmsOf, sizeOf } from "../store/index.ts";
+import { memoryShares } from "../memory.ts";
+import type { MemberEvents, Shortage } from "./member-options.ts";
+import { alarmsOf, indexSizeOf, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { ClientCommand, MemberId, StoreCommand, StoreOp, StoreResult } from "../store/types.ts";
 
@@ -20,8 +21,13 @@ function writes(op: StoreOp): boolean {
 /** A shortage of memory that ends sooner is only a peak, and needs no operator. */
 const LASTING_MS = 30_000;
 
+/** The index is measured again when the store's size has changed by this share of the index's limit. */
+const MEASURED_EVERY = 1 / 32;
+
 export type SpaceAlarmOptions = {
   readonly quotaBytes: number;
+  /** The limit for the index of the keys, by default a share of the memory. */
+  readonly indexBytes?: number;
   readonly memoryFullMs: () => number;
   readonly memberId: MemberId;
   readonly store: () => StoreState;
@@ -37,9 +43,14 @@ export class SpaceAlarm {
   readonly #options: SpaceAlarmOptions;
   /** The alarm in progress. All writes refused in the meantime wait for it. */
   #raising: Promise<StoreResult> | null = null;
+  readonly #indexBytesMax: number;
+  /** The size of the store at the last write, and how much it has gone up and down since its index last had room. */
+  #size = 0;
+  #changedBytes = 0;
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
+    this.#indexBytesMax = options.indexBytes ?? memoryShares().indexBytes;
   }
 
   /** The answer to a command that there is no space for, or null. */
@@ -48,12 +59,25 @@ export class SpaceAlarm {
     const { quotaBytes, memoryFullMs, store } = this.#options;
     const fullMs = memoryFullMs();
     if (sizeOf(store()) >= quotaBytes) return this.#refuse("quota");
+    if (this.#isIndexFull()) return this.#refuse("index");
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
     return fullMs === 0 ? null : Promise.resolve({ revision: store().revision, ok: false, error: "noSpace" });
   }
 
+  /** The heap would not show it in time: a deletion needs room as well, and Node keeps the longest keys outside of the heap. */
+  #isIndexFull(): boolean {
+    const store = this.#options.store();
+    const size = sizeOf(store);
+    this.#changedBytes += Math.abs(size - this.#size);
+    this.#size = size;
+    if (this.#changedBytes < this.#indexBytesMax * MEASURED_EVERY) return false;
+    if (indexSizeOf(store) >= this.#indexBytesMax) return true;
+    this.#changedBytes = 0;
+    return false;
+  }
+
   /** The answer to a refused write, once the alarm is raised. */
-  async #refuse(shortage: "quota" | "memory"): Promise<StoreResult> {
+  async #refuse(shortage: Shortage): Promise<StoreResult> {
     const { memberId, store, propose } = this.#options;
     const isRaised = alarmsOf(store()).some(({ member, alarm }) => member === memberId && alarm === "noSpace");
     if (isRaised) return { revision: store().revision, ok: false, error: "noSpace" };

@@ -6,6 +6,7 @@ export { eventsSince } from "./events.ts";
 export type { Events } from "./events.ts";
 export { hashKv, hashKvInSlices } from "./hash.ts";
 export type { KvHash } from "./hash.ts";
+export { indexSizeOf } from "./index-size.ts";
 export { workOut } from "./long-commands.ts";
 export { storeMachine } from "./machine.ts";
 export { isSorted, keysInParts, surveyOf } from "./long-range.ts";

@@ -1,8 +1,16 @@
 /** Counts and logs a member's events. */
 
-import type { MemberEvents } from "../server/member-options.ts";
+import type { MemberEvents, Shortage } from "../server/member-options.ts";
 import type { NodeLog } from "./log.ts";
 import type { MemberMetrics } from "./metrics.ts";
+
+const SHORTAGES: { readonly [shortage in Shortage]: string } = {
+  quota: "the data have reached the size that --quota-backend-bytes allows",
+  memory:
+    "this process has been short of memory for half a minute, although the data are smaller than --quota-backend-bytes",
+  index:
+    "the keys are so long that their index takes a sixth of Node's heap; delete some and compact, or raise --max-old-space-size",
+};
 
 export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents {
   return {
@@ -40,12 +48,8 @@ export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents
       else log.info({}, "the disk answers again");
     },
     onSpaceAlarm(shortage) {
-      const reason =
-        shortage === "quota"
-          ? "the data have reached the size that --quota-backend-bytes allows"
-          : "this process has been short of memory for half a minute, although the data are smaller than --quota-backend-bytes";
       log.error(
-        { reason },
+        { reason: SHORTAGES[shortage] },
         "the cluster refuses writes until there is space and an operator has cleared the alarm NOSPACE",
       );
     },
