@@ -2,8 +2,11 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import type { SpecFiles } from "../catalog/catalog.ts";
+import { model, value } from "../model/model.ts";
+import { run } from "../run.ts";
+import { spec } from "../spec.ts";
 import type { ParameterValues } from "../spec.ts";
-import { countsOf, doJob } from "./jobs.ts";
+import { countsOf, doJob, withOnly } from "./jobs.ts";
 
 const folder = join(dirname(fileURLToPath(import.meta.url)), "../cli/fixtures");
 
@@ -44,4 +47,16 @@ test("a mutant is valid if its property holds without the edit", async () => {
 
 test("a mutant is not valid if its property breaks without the edit too", async () => {
   expect(await breaksUnedited({ max: 3, small: 2 })).toBe(true);
+});
+
+test("a search for deadlocks alone takes the end that a quiescent property describes for none", async () => {
+  const ending = (quiescent: { readonly [name: string]: () => boolean }) =>
+    spec({
+      about: "It ends at once.",
+      parameters: {},
+      build: () => model({ n: value<number>(0) }, { actions: () => ({}), quiescent }),
+    });
+  const verdictOf = async (whole: ReturnType<typeof ending>) =>
+    (await run(withOnly(whole, "deadlock").build({}))).verdict;
+  expect([await verdictOf(ending({})), await verdictOf(ending({ done: () => false }))]).toEqual(["violated", "holds"]);
 });

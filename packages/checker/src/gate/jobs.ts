@@ -199,7 +199,7 @@ export function withOnly(spec: Spec, property: string): Spec {
         step: only<unknown>(step),
         nodeSteps: only<unknown>(nodeSteps),
         sometimes: only<unknown>(sometimes),
-        quiescent: only<unknown>(quiescent),
+        quiescent: property === "deadlock" ? alwaysTrue(quiescent) : only<unknown>(quiescent),
         eventually: only<unknown>(eventually),
         leadsTo: only<unknown>(leadsTo),
         alwaysPossible: only<unknown>(alwaysPossible),
@@ -210,4 +210,9 @@ export function withOnly(spec: Spec, property: string): Spec {
       return { ...subject, options: { ...subject.options, ...options } } as ReturnType<Spec["build"]>;
     },
   };
+}
+
+/** If a spec has `quiescent` properties, a state without successors is no deadlock. So they have to stay, without a claim. */
+function alwaysTrue(properties: object = {}): { readonly [name: string]: () => boolean } {
+  return Object.fromEntries(Object.keys(properties).map((name) => [name, () => true]));
 }
