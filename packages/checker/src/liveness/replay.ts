@@ -1,15 +1,15 @@
 import { Explorer } from "../engine/explorer.ts";
 import type { RunProperty, System } from "../engine/system.ts";
 import type { Successor } from "../trace/trace.ts";
-import { breaksValency } from "../valency/judge.ts";
+import { judgeValency } from "../valency/judge.ts";
 import { judgeRuns } from "./judge.ts";
 import { RecordedSystem } from "./recorded-system.ts";
 import type { Scope } from "./recorded-system.ts";
 
 /**
  * Whether a trace still breaks a property of runs: whether a run that is fair and stays in its states never meets the goal. For
- * `alwaysPossible`, whether the goal can't be reached from its last state; for `valency`, whether decisions can still be blocked or
- * settled there. An initial state alone may stand for all of them, see Lemma 2 in src/valency.
+ * `alwaysPossible`, whether the goal can't be reached from its last state. The lemmas of `valency` are about all states, so
+ * the whole model is judged again.
  *
  * @param states those of the trace, in order
  */
@@ -19,7 +19,7 @@ export function breaksInRun(system: System, property: RunProperty, states: reado
   while (!explorer.done) explorer.advance(Number.POSITIVE_INFINITY);
   if (explorer.ending?.type === "failed") throw explorer.ending.error;
   recorded.graph.close();
-  if (property.kind === "valency") return breaksValency(system, recorded.graph, property, 0);
+  if (property.kind === "valency") return judgeValency(system, recorded.graph, property, 0).verdict === "violated";
   return judgeRuns(recorded.graph, system.tasks, property, 0).verdict === "violated";
 }
 
@@ -31,7 +31,7 @@ function scopeOf({ kind }: RunProperty, states: readonly Successor[]): Omit<Scop
     case "alwaysPossible":
       return from(states.at(-1));
     case "valency":
-      return states.length === 1 ? {} : from(states.at(-1));
+      return {};
   }
 }
 

@@ -59,14 +59,6 @@ export function judgeValency(
   return found === null ? { verdict: "holds", isBounded, labels, broken: null } : broken(found);
 }
 
-/** Whether the first state of a graph still breaks the property: a process can block the others there, or a lemma fails. */
-export function breaksValency(system: System, graph: Graph, property: ValencyProperty, index: number): boolean {
-  const { events, decided } = recordOf(graph, index);
-  const owners = ownersOf(system, events, property.decisions.process);
-  if (firstBlocked(graph, events.list.words, decided, owners)?.state === 0) return true;
-  return judgeValency(system, graph, property, index).verdict === "violated";
-}
-
 function recordOf(graph: Graph, index: number): { readonly events: Events; readonly decided: Int32Array } {
   const decided = graph.decided[index];
   if (graph.events === null || decided === undefined || decided === null) {

@@ -155,3 +155,23 @@ test.each<readonly [string, () => unknown, RegExp]>([
 ])("%s is an error", (_, make, message) => {
   expect(make).toThrow(message);
 });
+
+test("a counterexample that ends where nobody can go on still breaks when it is replayed", async () => {
+  const stuck = model(
+    { outcome: value<string>("open") },
+    {
+      deadlock: "allowed",
+      actions: (action) => ({
+        end: action({ by: ["ada", "bob"], to: ["x", "y", "stuck"] }, ({ outcome }, { to }) =>
+          outcome === "open" ? { outcome: to } : undefined,
+        ),
+      }),
+      valency: {
+        bivalence: { process: "by", decisions: ({ outcome }) => (outcome.length === 1 ? [outcome] : []) },
+      },
+    },
+  );
+  const trace = (await run(stuck)).properties[0]?.trace ?? [];
+  expect(trace.at(-1)?.state).toEqual({ outcome: "stuck" });
+  expect(replay(systemOf(stuck), trace, { property: "bivalence", kind: "valency" }).verdict).toBe("violated");
+});
