@@ -14,6 +14,7 @@ import type { Variety } from "./report/variety.ts";
 import type { Trace } from "./trace/trace.ts";
 import { enterLastStep, traceOf } from "./trace/trace.ts";
 import type { ValencyFindings } from "./valency/result.ts";
+import type { FieldsSeen } from "./values/missing-fields.ts";
 
 /** A run's progress. */
 export interface Progress {
@@ -61,6 +62,8 @@ export interface RunResult extends Progress {
   readonly limit: LimitName | null;
   /** Sentences on fields that functions look for in states, and that none has: these are always undefined. */
   readonly missingFields?: readonly string[];
+  /** Only in the result of one of several searches: from these, `missingFields` is found for all together. */
+  readonly fieldsSeen?: FieldsSeen;
   /** Why the disk took no more states, if that ended the run. */
   readonly notStored?: string;
   readonly failure: { readonly error: Error; readonly trace: Trace } | null;

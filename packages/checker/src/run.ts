@@ -131,7 +131,7 @@ export async function run(
     // At least once, since on a busy machine the time may be over before this begins.
     do {
       const begun = now;
-      advance(subject, explorer, slice, begun + SLICE_MILLISECONDS);
+      advance(explorer, slice, begun + SLICE_MILLISECONDS);
       if (explorer.isPaused && !hasGoneOn()) return;
       if (shared?.hasToWait === true) return;
       now = performance.now();
@@ -200,6 +200,7 @@ export async function run(
   const found = resultOf(system, explorer, runs, progress(), reduction);
   const result: RunResult = {
     ...found,
+    ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),
     ...(checkpoints !== null && wasOnDisk ? { notSaved: "a search on the disk is not saved" } : {}),
     ...(found.limit === "disk" ? { notStored: disk?.failure ?? "" } : {}),
   };
@@ -272,15 +273,13 @@ function symmetryOf(
 }
 
 /** Expands the next states. Errors in the spec's functions end the search; other errors are reported separately. */
-function advance(subject: Cluster | Model, explorer: Explorer, states: number, until: number): void {
+function advance(explorer: Explorer, states: number, until: number): void {
   try {
     withDisk(() => explorer.advance(states, until));
   } catch (error) {
-    if (error instanceof DiskError) throw error;
+    if (error instanceof DiskError || error instanceof SubjectError) throw error;
     if (explorer.depth === 0) {
-      const names = subject.kind === "model" ? Object.keys(subject.variables) : [];
-      const advice = names.length === 0 ? "" : `. Each must give ${names.join(", ")}: functions by key, sets as lists`;
-      throw new SubjectError(`its initial states can't be read: ${reasonOf(error)}${advice}`, false, error);
+      throw new SubjectError(`its initial states can't be read: ${reasonOf(error)}`, false, error);
     }
     if (error instanceof RangeError || error instanceof NotPlainError) {
       throw new SubjectError(`it can't be explored: ${reasonOf(error)}`, false, error);

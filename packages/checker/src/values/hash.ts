@@ -1,6 +1,7 @@
 import { DEPTH_MAX } from "./encode.ts";
 import { FieldOrders } from "./field-orders.ts";
 import { MissingFields } from "./missing-fields.ts";
+import type { TextsMet } from "./missing-fields.ts";
 
 /**
  * Each kind of value starts with its own constant, so that similar values of different kinds have different hashes. These are
@@ -57,12 +58,12 @@ export class Hasher {
   /** @param seed hashes with another seed are unrelated: values that collide with one do not with the next */
   constructor(seed = 0, noticesMissingFields = true) {
     this.#seed = scrambled(seed + SPREAD);
-    this.missingFields = noticesMissingFields ? new MissingFields((text) => this.#hasMet(text)) : null;
+    this.missingFields = noticesMissingFields ? new MissingFields(() => this.#textsMet()) : null;
   }
 
-  /** Whether a text may have been in a value so far, or the name of a field. */
-  #hasMet(text: string): boolean {
-    return this.#texts.has(text) || this.#texts.size >= REMEMBERED_SIZE_MAX || text.length > REMEMBERED_LENGTH_MAX;
+  #textsMet(): TextsMet {
+    const lengthMax = this.#texts.size < REMEMBERED_SIZE_MAX ? REMEMBERED_LENGTH_MAX : -1;
+    return { texts: new Set(this.#texts.keys()), lengthMax };
   }
 
   /** Computes the hash of `value`; returns false if the value is not plain and so has none. */

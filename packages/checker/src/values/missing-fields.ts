@@ -15,14 +15,25 @@ interface Missing {
   readonly names: readonly string[];
 }
 
+/** The texts in all states so far, as fields or values. Of those that are longer than `lengthMax`, some are left out. */
+export interface TextsMet {
+  readonly texts: ReadonlySet<string>;
+  readonly lengthMax: number;
+}
+
+/** What one search knows about fields, in a form that threads can send. */
+export interface FieldsSeen {
+  readonly missing: readonly (readonly [string, Missing])[];
+  readonly met: TextsMet;
+}
+
 export class MissingFields {
   /** By reader and field. */
   readonly #missing = new Map<string, Missing>();
-  readonly #occurs: (text: string) => boolean;
+  readonly #textsMet: () => TextsMet;
 
-  /** @param occurs whether a text occurs in any state, as a field or a value */
-  constructor(occurs: (text: string) => boolean) {
-    this.#occurs = occurs;
+  constructor(textsMet: () => TextsMet) {
+    this.#textsMet = textsMet;
   }
 
   /** A view of a plain value that notes which missing fields `reader` reads. */
@@ -40,17 +51,19 @@ export class MissingFields {
 
   /** A sentence for each field that no state has. */
   sentences(): readonly string[] {
-    return [...this.#missing.values()]
-      .filter(({ field }) => !this.#occurs(field))
-      .map(({ reader, field, names }) => `${reader} reads ${field}, which no state has.${didYouMean(field, names)}`);
+    return sentencesOf([this.seen()]);
+  }
+
+  seen(): FieldsSeen {
+    return { missing: this.save(), met: this.#textsMet() };
   }
 
   /** What was noted so far. A search that is continued need not call these functions again. */
-  save(): readonly (readonly [string, Missing])[] {
+  save(): FieldsSeen["missing"] {
     return [...this.#missing];
   }
 
-  load(saved: readonly (readonly [string, Missing])[]): void {
+  load(saved: FieldsSeen["missing"]): void {
     for (const [key, missing] of saved) this.#missing.set(key, missing);
   }
 
@@ -63,4 +76,13 @@ export class MissingFields {
     if (!this.#missing.has(key)) this.#missing.set(key, { reader, field, names: Object.keys(record) });
     return value;
   }
+}
+
+/** A sentence for each field that one of these searches has looked for, and that none has met. */
+export function sentencesOf(searches: readonly FieldsSeen[]): readonly string[] {
+  const mayOccur = (field: string): boolean =>
+    searches.some(({ met }) => met.texts.has(field) || field.length > met.lengthMax);
+  return [...new Map(searches.flatMap(({ missing }) => missing)).values()]
+    .filter(({ field }) => !mayOccur(field))
+    .map(({ reader, field, names }) => `${reader} reads ${field}, which no state has.${didYouMean(field, names)}`);
 }

@@ -2,6 +2,7 @@
 
 import { isComplete } from "../run.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
+import { sentencesOf } from "../values/missing-fields.ts";
 
 export function mergeResults(results: readonly RunResult[]): RunResult {
   const sum = (count: (result: RunResult) => number): number =>
@@ -12,7 +13,8 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
   // If one search ended with a finding, the others were stopped for it.
   const found = results.find((result) => result.limit === null && !isComplete(result));
   const stopped = results.find(({ limit }) => limit !== null);
-  const properties = propertiesOf(results, found, found === undefined && stopped === undefined);
+  const isWhole = found === undefined && stopped === undefined;
+  const properties = propertiesOf(results, found, isWhole);
   const isUnreached = properties.some(({ verdict }) => verdict === "unreached");
   return {
     generated,
@@ -40,7 +42,7 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     passedOver: sum(({ passedOver }) => passedOver),
     calls: sum(({ calls }) => calls),
     isConstrained: results.some(({ isConstrained }) => isConstrained),
-    missingFields: missingFieldsOf(results),
+    ...(isWhole ? { missingFields: sentencesOf(results.flatMap(({ fieldsSeen }) => fieldsSeen ?? [])) } : {}),
     quiescent: sum(({ quiescent }) => quiescent),
     reduction: null,
     timers: {
@@ -74,12 +76,6 @@ function propertiesOf(
       .sort((a, b) => (a.trace?.length ?? 0) - (b.trace?.length ?? 0));
     return reached[0] ?? { name, kind, verdict: isWhole ? "unreached" : "unknown", trace: null };
   });
-}
-
-/** A field is missing only if no search has met it in its states. */
-function missingFieldsOf(results: readonly RunResult[]): readonly string[] {
-  const [first = [], ...others] = results.map(({ missingFields = [] }) => missingFields);
-  return first.filter((sentence) => others.every((own) => own.includes(sentence)));
 }
 
 /** Adds up the actions by name, since each search numbers them in its own order. */
