@@ -41,11 +41,21 @@ export async function runSpec(
   try {
     return await run(subject, limits, onProgress, signal, share);
   } catch (error) {
-    if (error instanceof SubjectError) {
-      throw new UserError(error.isUnusable ? EXIT.load : EXIT.evaluation, `${title}: ${error.message}.`);
-    }
-    throw error;
+    throw error instanceof SubjectError ? userErrorOf(title, error) : error;
   }
+}
+
+/** Does other work with a spec's state space on this thread's engine. @throws UserError if it can't be explored */
+export function asUserErrors<T>(title: string, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw error instanceof ownEngine.SubjectError ? userErrorOf(title, error) : error;
+  }
+}
+
+function userErrorOf(title: string, { isUnusable, message }: ownEngine.SubjectError): UserError {
+  return new UserError(isUnusable ? EXIT.load : EXIT.evaluation, `${title}: ${message}.`);
 }
 
 /** The state space of a spec for one choice of its parameters. @throws UserError with the spec's own reason */

@@ -7,6 +7,7 @@ import { claimOf } from "../diagram/claim.ts";
 import type { Diagram } from "../diagram/diagram.ts";
 import { diagramOf } from "../diagram/from-trace.ts";
 import type { Claim } from "../diagram/from-trace.ts";
+import type { System } from "../engine/system.ts";
 import type { Model } from "../model/model.ts";
 import { explainManifestError } from "../catalog/explain.ts";
 import { findRoot, select } from "../catalog/catalog.ts";
@@ -17,9 +18,9 @@ import { loadMutantSpec } from "../mutants/load-mutant.ts";
 import { misfitText } from "../refinement/text.ts";
 import { reportSteps, reportTrace } from "../report/text.ts";
 import { isAboutRuns, levelsTo, PROPERTY_KINDS } from "../properties.ts";
+import { open } from "../run.ts";
 import type { Progress, PropertyResult } from "../run.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
-import { systemOf } from "../subject.ts";
 import { fromItf } from "../trace/itf.ts";
 import type { TraceOrigin } from "../trace/itf.ts";
 import { replay } from "../trace/replay.ts";
@@ -33,7 +34,7 @@ import type { ExitCode } from "../exit.ts";
 import { emitTest } from "./emit-test.ts";
 import { interruption } from "./interruption.ts";
 import { withOnly } from "../gate/jobs.ts";
-import { buildSpec, runSpec } from "../run-spec.ts";
+import { asUserErrors, buildSpec, runSpec } from "../run-spec.ts";
 import { pictureLines, savePicture, savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
 import { reportSaved, specNamedIn } from "./traces.ts";
@@ -59,7 +60,7 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
   const spec = await loadOrigin(origin, files);
   const { parameters } = setting(spec, null, origin.spec, origin.parameters);
   const subject = buildSpec(origin.spec, spec, parameters);
-  const result = replayInTime(subject, trace, origin);
+  const result = asUserErrors(origin.spec, () => replayInTime(open(subject), trace, origin));
   if (result.trace.length > 0) reportSteps(console, result.trace);
   if (result.verdict !== "diverged") {
     const how = {
@@ -96,10 +97,12 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
 const STEP_MILLISECONDS = 100;
 
 /** @throws UserError if a function of the spec does not return */
-function replayInTime(subject: Cluster | Model, trace: Trace, origin: TraceOrigin): ReplayResult {
+function replayInTime(system: System, trace: Trace, origin: TraceOrigin): ReplayResult {
+  // That may take a search of any length.
+  if (isAboutRuns(origin.kind)) return replay(system, trace, origin);
   const results: ReplayResult[] = [];
   const milliseconds = CALL_MILLISECONDS_MAX + trace.length * STEP_MILLISECONDS;
-  returnsWithin(milliseconds, () => results.push(replay(systemOf(subject), trace, origin)));
+  returnsWithin(milliseconds, () => results.push(replay(system, trace, origin)));
   const [result] = results;
   if (result !== undefined) return result;
   const seconds = Math.round((performance.now() - lastCall.at) / 1000);

@@ -25,6 +25,7 @@ import type {
 import { Tracked } from "../engine/tracked.ts";
 import { refinementsOf } from "../refinement/predicates.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
+import { SubjectError } from "../subject-error.ts";
 import { encode } from "../values/encode.ts";
 import { deepFreeze } from "../values/freeze.ts";
 import { Hasher } from "../values/hash.ts";
@@ -69,6 +70,7 @@ export class ModelSystem implements System {
   calls = 0;
 
   readonly #model: Model;
+  readonly #beginnings: string;
   readonly #hasher: Hasher;
   /** The positions of the variables. */
   readonly layout: Layout;
@@ -80,8 +82,12 @@ export class ModelSystem implements System {
   readonly #found: (readonly Change[])[] = [];
   readonly #parts: Int32Array;
 
-  /** @param hasher computes the states' fingerprints */
-  constructor(model: Model, hasher: Hasher) {
+  /**
+   * @param hasher computes the states' fingerprints
+   * @param beginnings the name of its initial states in errors
+   */
+  constructor(model: Model, hasher: Hasher, beginnings = "its initial states") {
+    this.#beginnings = beginnings;
     this.#model = model;
     this.#hasher = hasher;
     this.layout = new Layout(model.variables, hasher);
@@ -130,7 +136,13 @@ export class ModelSystem implements System {
   initial(sink: Sink): void {
     const { options, variables } = this.#model;
     const states = callTwice("initial", [], () => [...(options.initial?.() ?? [initialOf(variables)])]);
-    for (const state of states) this.place(sink, state, "initial");
+    try {
+      for (const state of states) this.place(sink, state, "initial");
+    } catch (error) {
+      if (!(error instanceof TypeError)) throw error;
+      const advice = `Each must give ${Object.keys(variables).join(", ")}: functions by key, sets as lists`;
+      throw new SubjectError(`${this.#beginnings} can't be read: ${error.message}. ${advice}`, false, error);
+    }
   }
 
   /** Emits a whole state. @param by the function that gave it, for errors */
@@ -325,6 +337,7 @@ export function abstractSystem(model: Model): ModelSystem {
   return new ModelSystem(
     { ...model, options: { actions, ...(initial === undefined ? {} : { initial }) } },
     new Hasher(),
+    "the initial states of the model that it refines",
   );
 }
 

@@ -71,7 +71,8 @@ export function isMutant(value: unknown): value is Mutant {
     hasReference &&
     (fields["kind"] === undefined || fields["kind"] === "guard") &&
     TEXTS.every((field) => typeof fields[field] === "string") &&
-    typeof fields["parameters"] === "object"
+    typeof fields["parameters"] === "object" &&
+    fields["parameters"] !== null
   );
 }
 
