@@ -30,7 +30,7 @@ function applier(
   applied = 0,
   work: (command: number, state: readonly number[]) => number | null = () => 0,
   change: Partial<typeof machine> = {},
-  options: Partial<Pick<ApplierOptions<Numbers>, "hasToWait" | "isAwaited" | "relieve" | "room">> = {},
+  options: Partial<Pick<ApplierOptions<Numbers>, "hasToWait" | "isAwaited" | "relieve" | "room" | "workOut">> = {},
 ) {
   const said: ReplicaOutput<Numbers>[] = [];
   const failures: unknown[] = [];
@@ -45,11 +45,11 @@ function applier(
     hasToWait: () => false,
     relieve: () => null,
     room: () => null,
-    ...options,
     workOut: (state, command) => {
       const count = typeof command === "number" ? work(command, state) : null;
       return count === null ? null : pauses(count);
     },
+    ...options,
     onOutput: (output) => said.push(output),
     onSlice: () => {
       slices += 1;
@@ -89,6 +89,22 @@ test("one long command is prepared in slices, and later ones wait", async () => 
   while (subject.isBehind) await turn();
   expect(said.map((output) => output.type === "applied" && output.result)).toEqual([1, 2, 3]);
   expect(slices()).toBeGreaterThan(5);
+});
+
+test("a preparation waits for the write that it yields, and takes no turns meanwhile", async () => {
+  let onWritten = (): void => {};
+  const write = new Promise<void>((resolve) => (onWritten = resolve));
+  function* workOut(_: unknown, command: Plain): Generator<Promise<void>, void> {
+    if (command === 2) yield write;
+  }
+  const { subject, slices } = applier(0, undefined, {}, { workOut });
+  for (const index of [1, 2, 3]) subject.add(deliver(index));
+  subject.run();
+  for (let turns = 0; turns < 5; turns++) await turn();
+  expect([subject.replica.state, slices()]).toEqual([[1], 1]);
+  onWritten();
+  while (subject.isBehind) await turn();
+  expect(subject.replica.state).toEqual([1, 2, 3]);
 });
 
 test("a command that can't be prepared is applied anyway, and the machine handles the error", async () => {

@@ -17,7 +17,7 @@ export type ApplierOptions<M extends MachineSignature> = {
   readonly now: () => number;
   /**
    * Prepares a delivered value for which `machine.apply` would take long, in slices. Null if that is not necessary, or it is
-   * not a command.
+   * not a command. If a slice yields a promise, the next one waits for it: see `relieve`.
    */
   readonly workOut: (state: M["state"], delivered: Plain) => Generator<unknown, void> | null;
   /** The state after a small step of work that can wait. Null if there is none. */
@@ -61,6 +61,8 @@ export class Applier<M extends MachineSignature> {
   #onTidy: ((replica: Replica<M>) => void)[] = [];
   /** Whether this work has to wait: see `relieve`. */
   #isHeld = false;
+  /** Whether the preparation has to wait: see `workOut`. */
+  #isWorkHeld = false;
   /** Whether the next command has to wait: see `room`. */
   #isFull = false;
   #isStopped = false;
@@ -107,7 +109,7 @@ export class Applier<M extends MachineSignature> {
       }
       // An unfinished preparation is for the present state, and would have to begin again with another one.
       if (this.#work === null) this.#tidy();
-      if (this.#canApply() || (!this.#isTidy && !this.#isHeld)) {
+      if (this.#canApply() || (!this.#isTidy && !this.#isHeld && !this.#isWorkHeld)) {
         this.#turn = setImmediate(() => {
           this.#turn = null;
           this.run();
@@ -127,6 +129,7 @@ export class Applier<M extends MachineSignature> {
   }
 
   #canApply(): boolean {
+    if (this.#isWorkHeld) return false;
     if (!this.isBehind || this.#work !== null) return this.isBehind;
     const next = this.#nextDelivered();
     // Neither reads nor a snapshot that replaces the state add changed pages.
@@ -158,9 +161,13 @@ export class Applier<M extends MachineSignature> {
   #hold(until: Promise<void> | null): void {
     if (until === null) return;
     this.#isHeld = true;
+    this.#goOnAfter(until, () => (this.#isHeld = false));
+  }
+
+  #goOnAfter(until: Promise<unknown>, release: () => void): void {
     until.then(
       () => {
-        this.#isHeld = false;
+        release();
         this.run();
       },
       (error: unknown) => {
@@ -191,7 +198,12 @@ export class Applier<M extends MachineSignature> {
 
   #hasWork(): boolean {
     this.#work ??= this.#nextWork();
-    return this.#work?.next().done === false;
+    const slice = this.#work?.next();
+    if (slice?.value instanceof Promise) {
+      this.#isWorkHeld = true;
+      this.#goOnAfter(slice.value, () => (this.#isWorkHeld = false));
+    }
+    return slice?.done === false;
   }
 
   /** The preparation of the next output, not begun. Null if it needs none. */

@@ -28,7 +28,6 @@ import {
   receivedChunk,
   sentChunk,
   Sweeper,
-  workOut,
 } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { ClientCommand, Member, MemberId, StoreCommand, StoreResult } from "../store/types.ts";
@@ -37,6 +36,7 @@ import type { ReplicaOutput } from "./applier.ts";
 import { addressed, commandIn } from "./command-origin.ts";
 import type { AddressedMachine } from "./command-origin.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
+import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
@@ -135,7 +135,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       now,
       workOut: ({ machine: store }, delivered) => {
         const command = otherThanPut(delivered);
-        return command === null ? null : workOut(store, command);
+        return command === null ? null : relievedWork(store, command, this.#saver, storage);
       },
       tidy: (state) => {
         const { changedBytes } = storage;
@@ -448,6 +448,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     }
     if (applied?.type === "compact" && result.ok) listener.onCompacted(before.state.machine);
     this.#saver.onApplied(command, changesBetween(before.state.machine, this.store));
+    if (applied?.type !== "put") this.#saver.onArchived(archivedBetween(before.state.machine, this.store));
     if (applied !== null) listener.onApplied(index, applied, result.ok);
     this.#proposals.onApplied(command, result);
   }

@@ -149,3 +149,29 @@ test("changed pages are a reason to save only if the state is larger than what m
   };
   expect([2 * LIMIT - 1, 2 * LIMIT].map(isSaved)).toEqual([false, true]);
 });
+
+test("what commands move into the history makes the state due, and later commands wait", () => {
+  const saved: number[] = [];
+  const saver = new StateSaver({
+    storage: {
+      settle: () => Promise.resolve(),
+      save: ({ applied }) => (saved.push(applied), new Promise(() => {})),
+      storeChunks: () => Promise.resolve(),
+      changedBytes: 0,
+      room: (bytesMax, added) => (added < bytesMax ? null : Promise.resolve()),
+    },
+    limits: { commands: 1_000, bytes: 1_000_000, kept: 0.1, changedBytes: LIMIT },
+    electionMs: 1_000,
+    clock: new FakeClock(),
+    onFailure: () => undefined,
+    onReleased: () => undefined,
+  });
+  const waits = [1, 2, 3, 4, 5, 6].map((applied) => {
+    saver.onApplied(null);
+    saver.onArchived(0.6 * LIMIT);
+    saver.saveIfDue(() => ({ applied, chunks: [] }), null, Infinity);
+    return saver.room() !== null;
+  });
+  expect(saved).toEqual([2]);
+  expect(waits).toEqual([false, false, false, false, false, true]);
+});

@@ -74,6 +74,11 @@ export class StateSaver {
     this.#added += archived + replaced;
   }
 
+  /** A command has moved so many bytes into the history. Neither its own size shows them, nor do the replaced pages. */
+  onArchived(bytes: number): void {
+    this.#archived += bytes;
+  }
+
   /** A start has found this state, after the commands that were applied so far. The log can be cut there when it is long enough. */
   onFound(checkpoint: Checkpoint): void {
     this.#relievedAt = this.#compaction.appliedBytes;
@@ -126,7 +131,8 @@ export class StateSaver {
     // A state this small can't exceed the limit for unsaved pages. Saving it early would only repeat writes of the same pages.
     const isSmall = stateBytes < limits.changedBytes * UNSAVED_TIMES;
     const isAlone = followers?.length === 0;
-    if (this.#isSaving || !this.#compaction.isDue(begun, storage.changedBytes, { isAlone, isSmall })) return;
+    const changedBytes = storage.changedBytes + this.#archived;
+    if (this.#isSaving || !this.#compaction.isDue(begun, changedBytes, { isAlone, isSmall })) return;
     this.#isSaving = true;
     const checkpoint = present();
     const mark = this.#compaction.mark(checkpoint);

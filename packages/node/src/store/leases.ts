@@ -1,8 +1,8 @@
 /** Leases: keys that are deleted together. There is no clock here; a leader decides which leases have expired. */
 
 import { committed, deleteAll, draftOf, keyOf } from "./keys.ts";
-import { byLease } from "./orders.ts";
-import { SLICE_KEYS } from "./slices.ts";
+import { byKey, byLease } from "./orders.ts";
+import { Pace } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import { done, failed, keysFrom } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
@@ -17,15 +17,24 @@ export function onLeaseGrant(state: StoreState, { id, ttl }: { readonly id: Leas
   return done({ ...state, grants: grant, leases: put(byLease, state.leases, { id, ttl, grant }) });
 }
 
-/** Deletes the lease and its keys, in order and at one revision. */
-export function* onLeaseRevoke(state: StoreState, { id }: { readonly id: LeaseId }): Slices<Applied> {
+/** Is told of each step of a command that may change more than fits into memory, so that changed pages can be written meanwhile. */
+export type OnStep = (before: StoreState, after: StoreState) => void;
+
+/** Deletes the lease and its keys, in order and at one revision. Only a few of them are in memory at a time. */
+export function* onLeaseRevoke(state: StoreState, { id }: { readonly id: LeaseId }, onStep?: OnStep): Slices<Applied> {
   if (find(byLease, state.leases, id) === null) return failed(state, "leaseNotFound");
-  const draft = draftOf({ ...state, leases: remove(byLease, state.leases, id) });
+  let draft = draftOf({ ...state, leases: remove(byLease, state.leases, id) });
   const kvs: KeyValue[] = [];
+  const pace = new Pace();
   for (const key of keysFrom(state, id)) {
-    const kv = keyOf(state, key);
-    if (kv !== null) kvs.push(kv);
-    if (kvs.length % SLICE_KEYS === 0) yield;
+    const kv = keyOf(draft.state, key);
+    if (kv === null) continue;
+    kvs.push(kv);
+    if (pace.onRead(byKey.bytesOf(kv)) === null) continue;
+    const before = draft.state;
+    draft = yield* deleteAll(draft, kvs.splice(0));
+    onStep?.(before, draft.state);
+    yield;
   }
   return done(committed(yield* deleteAll(draft, kvs)));
 }
@@ -42,8 +51,9 @@ export function onLessor(state: StoreState, { term }: { readonly term: number })
 export function* onLeaseExpire(
   state: StoreState,
   { id, term, grant }: { readonly id: LeaseId; readonly term: number; readonly grant: number },
+  onStep?: OnStep,
 ): Slices<Applied> {
   if (term !== state.lessorTerm) return done(state);
   const lease = find(byLease, state.leases, id);
-  return lease !== null && lease.grant !== grant ? done(state) : yield* onLeaseRevoke(state, { id });
+  return lease !== null && lease.grant !== grant ? done(state) : yield* onLeaseRevoke(state, { id }, onStep);
 }

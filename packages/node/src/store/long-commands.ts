@@ -1,6 +1,7 @@
 /** Commands that may affect many keys. Their results can be computed in slices before they are applied. */
 
 import { onLeaseExpire, onLeaseRevoke } from "./leases.ts";
+import type { OnStep } from "./leases.ts";
 import { whole } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { Applied, StoreState } from "./state.ts";
@@ -27,8 +28,8 @@ const known = new WeakMap<StoreCommand, { readonly before: StoreState; readonly 
  * Computes the result of a command, with pauses in which the caller can do other work. `storeMachine.apply` then uses it for
  * the same command and state.
  */
-export function* workOut(state: StoreState, command: StoreCommand): Slices<void> {
-  if (isLong(command)) known.set(command, { before: state, applied: yield* slicesOf(state, command) });
+export function* workOut(state: StoreState, command: StoreCommand, onStep?: OnStep): Slices<void> {
+  if (isLong(command)) known.set(command, { before: state, applied: yield* slicesOf(state, command, onStep) });
 }
 
 /** The result of a command, whether it was computed in advance or not. */
@@ -38,15 +39,15 @@ export function worked(state: StoreState, command: LongCommand): Applied {
   return found?.before === state ? found.applied : whole(slicesOf(state, command));
 }
 
-function slicesOf(state: StoreState, command: LongCommand): Slices<Applied> {
+function slicesOf(state: StoreState, command: LongCommand, onStep?: OnStep): Slices<Applied> {
   switch (command.type) {
     case "deleteRange":
       return onDeleteRange(state, command);
     case "txn":
       return onTxn(state, command);
     case "leaseRevoke":
-      return onLeaseRevoke(state, command);
+      return onLeaseRevoke(state, command, onStep);
     case "leaseExpire":
-      return onLeaseExpire(state, command);
+      return onLeaseExpire(state, command, onStep);
   }
 }
