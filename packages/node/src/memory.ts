@@ -119,24 +119,33 @@ export type MemoryShares = {
   readonly logBytes: number;
   /** The memory for data that are also on the disk. */
   readonly cacheBytes: number;
-  /** The maximal size of the index of the keys. While keys are deleted, they are in it twice. */
+  /** The maximal size of the index of the keys. While all keys are deleted, it takes about three times as much. */
   readonly indexBytes: number;
   /** The maximal size of changed data that are not on the disk yet. They take about twice as much memory. */
   readonly changedBytes: number;
   /** The maximal size of all answers to clients that are put together at the same time. */
   readonly answerBytes: number;
+  /** The maximal memory of all watchers. */
+  readonly watcherBytes: number;
+  /** The maximal size of the answers that are kept for sessions, unless a flag says otherwise. */
+  readonly sessionBytes: number;
   /** The maximal size of the commands that clients wait for. */
   readonly pendingBytes: number;
 };
+
+/** About what a member without data needs, with the space for new objects. */
+const BASIC_BYTES = 96 * MEBIBYTE;
 
 /** The default is this process's limit. */
 export function memoryShares(heapBytes: number = getHeapStatistics().heap_size_limit): MemoryShares {
   return {
     logBytes: Math.min(256 * MEBIBYTE, heapBytes / 8),
     cacheBytes: Math.min(128 * MEBIBYTE, heapBytes / 8),
-    indexBytes: heapBytes / 6,
+    indexBytes: Math.max(heapBytes / 16, (heapBytes - BASIC_BYTES) / 8),
     changedBytes: Math.min(128 * MEBIBYTE, heapBytes / 16),
     answerBytes: heapBytes / 4,
+    watcherBytes: heapBytes / 4,
+    sessionBytes: heapBytes / 8,
     pendingBytes: heapBytes / 3,
   };
 }

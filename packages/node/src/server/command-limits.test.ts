@@ -8,7 +8,7 @@ import { contentOf, TXN_NESTING_MAX } from "../store/index.ts";
 import { del, get, put } from "../store/testing/requests.ts";
 import { after, run } from "../store/testing/run.ts";
 import type { ClientCommand, DeleteRangeOp, RangeOp, StoreOp, TxnOp } from "../store/types.ts";
-import { isBearable, isSendable } from "./command-limits.ts";
+import { isBearable, isSendable, mayBeUnbearable } from "./command-limits.ts";
 import { once } from "./session-machine.ts";
 
 function txn(...success: readonly StoreOp[]): TxnOp {
@@ -97,6 +97,32 @@ describe("a command that members have no memory for", () => {
     expect(isBorne(txn(get("key/", "key0")))).toBe(false);
     const command = txn(get("key/", "key0"), put("a", "1"));
     expect(isBorne({ type: "sessionRequest", client: "1", sequence: 1, acknowledged: 1, command })).toBe(false);
+  });
+
+  test("is refused if its puts replace too much, however short they are", () => {
+    const puts = (count: number, ignoreValue = false): TxnOp => ({
+      ...txn(),
+      success: keys.slice(0, count).map(({ key }) => put(key, "", { ignoreValue })),
+    });
+    expect([puts(300), puts(500), puts(300, true)].map(isBorne)).toEqual([true, false, false]);
+  });
+
+  test("is refused if it reads too many long keys, also without their values", () => {
+    const long = after(...keys.map(({ key }) => put(key.padEnd(1_000, "k"), "")));
+    const command = txn(get("key/", "key0", { keysOnly: true }), put("a", "1"));
+    expect([store, long].map((one) => isBearable(one, command, 400_000))).toEqual([true, false]);
+  });
+
+  test("can be told from one that is small in any store", () => {
+    const mayBe = (command: ClientCommand): boolean => mayBeUnbearable(command, 200_000_000);
+    const many = (count: number, op: StoreOp): TxnOp => ({
+      ...txn(),
+      success: Array.from({ length: count }, () => op),
+    });
+    const small = [put("a", "1"), del("a", "b"), txn(put("a", "1"), get("a", "b", { limit: 1 })), many(100, get("a"))];
+    expect(small.filter(mayBe)).toEqual([]);
+    const large = [del("a", "b", true), txn(txn(get("a", "b"))), many(200, put("a", "")), many(9, del("a", "b"))];
+    expect(large.filter(mayBe)).toEqual(large);
   });
 
   test("is refused if its limit, its order or its revision does not make it small", () => {

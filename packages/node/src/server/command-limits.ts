@@ -5,7 +5,7 @@
 
 import type { Plain } from "@quorate/core";
 import { memoryShares } from "../memory.ts";
-import { reachOf } from "../store/index.ts";
+import { reachAtWorst, reachOf } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
 import type { ClientCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
@@ -15,6 +15,8 @@ import { peerLimits } from "../peers/index.ts";
 /** The limits of frames and of the codec, minus some room for the data around a command. */
 const BYTES_MAX = peerLimits.frameMax - 1024 * 1024;
 const PARTS_MAX = VALUES_MAX - 128 * 1024;
+
+const ANSWER_BYTES = memoryShares().answerBytes;
 
 /** @throws MemberError `tooLarge` or `tooMuchData` */
 export function demandFitting(store: StoreState, command: ClientCommand): void {
@@ -41,11 +43,13 @@ export function isSendable(command: Plain): boolean {
  * Whether members have memory for all that the command reads. Otherwise it would end each of them, and do so again
  * at the next start.
  */
-export function isBearable(
-  store: StoreState,
-  command: ClientCommand,
-  bytesMax: number = memoryShares().answerBytes,
-): boolean {
+export function isBearable(store: StoreState, command: ClientCommand, bytesMax: number = ANSWER_BYTES): boolean {
   if (command.type === "sessionRequest") return isBearable(store, command.command, bytesMax);
   return (command.type !== "txn" && command.type !== "deleteRange") || reachOf(store, command) <= bytesMax;
+}
+
+/** Whether that depends on the store. A member that lags behind would then judge by too little data, so it has to catch up first. */
+export function mayBeUnbearable(command: ClientCommand, bytesMax: number = ANSWER_BYTES): boolean {
+  if (command.type === "sessionRequest") return mayBeUnbearable(command.command, bytesMax);
+  return (command.type === "txn" || command.type === "deleteRange") && reachAtWorst(command) > bytesMax;
 }

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { PeerError } from "../peers/index.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { storeMachine } from "../store/index.ts";
-import { put } from "../store/testing/requests.ts";
+import { del, put } from "../store/testing/requests.ts";
 import { Member } from "./member.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { OlderCopyError } from "./older-copy.ts";
@@ -20,7 +20,8 @@ type Forward = Parameters<MemberOptions["replicate"]>[1];
 /** A follower that asks its leader by `ask`. */
 function follower(
   ask: () => Promise<Plain>,
-  change: Partial<Pick<Replication, "propose">> & Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure">> = {},
+  change: Partial<Pick<Replication, "propose" | "linearize">> &
+    Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure">> = {},
 ): { readonly member: Member; readonly forward: Forward; readonly listener: ReplicationListener | null } {
   let forward: Forward = () => Promise.reject(new Error("There is no replication."));
   let listener: ReplicationListener | null = null;
@@ -28,7 +29,7 @@ function follower(
     begin: () => undefined,
     ready: Promise.resolve(),
     propose: change.propose ?? (() => Promise.reject(new Error("Nothing is proposed here."))),
-    linearize: () => Promise.resolve(),
+    linearize: change.linearize ?? (() => Promise.resolve()),
     takeForwarded: () => null,
     receive: () => true,
     transferLeadership: () => false,
@@ -159,6 +160,15 @@ test("a member that runs out of memory refuses what needs more, raises the alarm
   expect(await member.propose(put("key", "value"))).toMatchObject({ ok: false, error: "noSpace" });
   expect(await member.propose({ type: "compact", revision: 1 })).toMatchObject({ ok: true });
   expect(proposed).toEqual(["alarmRaise", "compact"]);
+});
+
+test("a member catches up before it judges a request that may read too much, and not before others", async () => {
+  const { member } = follower(() => Promise.reject(new Error("No member is asked.")), {
+    propose: () => Promise.resolve({ ok: true, value: { type: "done" }, revision: 1 }),
+    linearize: () => Promise.reject(new Error("It lags behind.")),
+  });
+  await expect(member.propose(del("a", "z", true))).rejects.toThrow("It lags behind.");
+  expect(await member.propose(del("a", "z"))).toMatchObject({ ok: true });
 });
 
 test("a member ends if its leader knows that its data directory is an older copy", async () => {

@@ -33,7 +33,7 @@ import type { Backend, LeaseLife, MembershipResult, MemberStatus } from "./backe
 import { AutoCompactor } from "./auto-compactor.ts";
 import { failover } from "./failover.ts";
 import { forwardTo } from "./forwarding.ts";
-import { demandFitting } from "./command-limits.ts";
+import { demandFitting, mayBeUnbearable } from "./command-limits.ts";
 import { LeaseCalls } from "./lease-calls.ts";
 import { Lessor } from "./lessor.ts";
 import { answers, readQuestion } from "./member-words.ts";
@@ -137,6 +137,7 @@ export class Member implements Backend {
   // --- requests of the API
 
   async propose(command: ClientCommand): Promise<StoreResult> {
+    if (mayBeUnbearable(command)) await this.#replication.linearize();
     demandFitting(this.store(), command);
     const refusal = this.#space.refusalOf(command);
     if (refusal !== null) {
@@ -146,7 +147,7 @@ export class Member implements Backend {
     }
     try {
       const { spans } = this.#options;
-      const proposed = () => this.#replication.propose(command);
+      const proposed = () => this.#space.whilePending(command, () => this.#replication.propose(command));
       const result = await (spans?.run("propose", { "quorate.command": command.type }, proposed) ?? proposed());
       // Its client may write at once what there is room for now.
       const { type } = command.type === "sessionRequest" ? command.command : command;

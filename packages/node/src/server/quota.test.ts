@@ -77,6 +77,16 @@ test.each([
   expect([count, raised]).toEqual([accepted, reasons]);
 });
 
+test("only so many long keys are on their way at once", async () => {
+  const { alarm } = rig(1e9, { indexBytes: 100_000 });
+  const done = Promise.resolve<StoreResult>({ ok: true, value: { type: "done" }, revision: 1 });
+  const propose = (keyBytes: number) => alarm.whilePending(put("k".repeat(keyBytes), ""), () => done);
+  const first = propose(30_000);
+  expect(() => propose(2_000)).toThrow(expect.objectContaining({ fault: "tooManyRequests" }));
+  await Promise.all([propose(1_000), first]);
+  await Promise.all([propose(12_000), propose(12_000)]);
+});
+
 test.each([
   [0, "quota"],
   [1_000_000, "memory"],

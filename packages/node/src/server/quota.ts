@@ -1,6 +1,7 @@
 /** Refuses writes when the data have reached their maximum size, or this process is running out of memory. */
 
 import { memoryShares } from "../memory.ts";
+import { MemberError } from "./backend.ts";
 import type { MemberEvents, Shortage } from "./member-options.ts";
 import { alarmsOf, indexSizeOf, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
@@ -17,6 +18,20 @@ function writes(op: StoreOp): boolean {
   if (op.type === "txn") return [...op.success, ...op.failure].some(writes);
   return op.type === "put";
 }
+
+/** Shorter keys add little to the index. */
+const LONG_KEY_BYTES = 1024;
+
+function longKeyBytesIn(command: ClientCommand | StoreOp): number {
+  if (command.type === "put") return command.key.length < LONG_KEY_BYTES ? 0 : command.key.length;
+  if (command.type === "sessionRequest") return longKeyBytesIn(command.command);
+  if (command.type !== "txn") return 0;
+  const sum = (ops: readonly StoreOp[]): number => ops.reduce((all, op) => all + longKeyBytesIn(op), 0);
+  return Math.max(sum(command.success), sum(command.failure));
+}
+
+/** Keys that are on their way into the store may have this share of the index's limit, since no measurement has them yet. */
+const PENDING_SHARE = 1 / 4;
 
 /** A shortage of memory that ends sooner is only a peak, and needs no operator. */
 const LASTING_MS = 30_000;
@@ -47,6 +62,7 @@ export class SpaceAlarm {
   /** The size of the store at the last write, and how much it has gone up and down since its index last had room. */
   #size = 0;
   #changedBytes = 0;
+  #pendingKeyBytes = 0;
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
@@ -62,6 +78,18 @@ export class SpaceAlarm {
     if (this.#isIndexFull()) return this.#refuse("index");
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
     return fullMs === 0 ? null : Promise.resolve({ revision: store().revision, ok: false, error: "noSpace" });
+  }
+
+  /** Proposes a command by `propose`. @throws MemberError `tooManyRequests` if too many long keys are on their way */
+  whilePending(command: ClientCommand, propose: () => Promise<StoreResult>): Promise<StoreResult> {
+    const bytes = longKeyBytesIn(command);
+    if (bytes === 0) return propose();
+    const isTooMuch = this.#pendingKeyBytes + bytes > this.#indexBytesMax * PENDING_SHARE;
+    if (isTooMuch && this.#pendingKeyBytes > 0) throw new MemberError("tooManyRequests");
+    this.#pendingKeyBytes += bytes;
+    return propose().finally(() => {
+      this.#pendingKeyBytes -= bytes;
+    });
   }
 
   /** The heap would not show it in time: a deletion needs room as well, and Node keeps the longest keys outside of the heap. */

@@ -8,10 +8,11 @@ import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import type { Order, Tree } from "./tree/node.ts";
 import { bytesBefore, bytesOfFirst, rank } from "./tree/read.ts";
+import { sampledSum } from "./tree/sample.ts";
 import type { Bytes, KeyRange, KeyValue, RangeOp, StoreCommand, StoreOp } from "./types.ts";
 import { countNow, keyAt } from "./versions.ts";
 
-/** About as large as a key without its value can be, and with one: the default of `--max-request-bytes`. */
+/** About the memory of an entry besides its key and value, and the most with them: the default of `--max-request-bytes`. */
 const [KEY_BYTES, ENTRY_BYTES_MAX] = [2 * OVERHEAD_BYTES, 1.5 * 1024 * 1024];
 
 /** Fewer keys are deleted one by one, which needs their values in memory. */
@@ -43,11 +44,29 @@ export function reachOf(state: StoreState, op: StoreOp): number {
   return reachWithin(state, op, largeDeletionsIn(state, op) <= UNFINISHED_MAX);
 }
 
+/** The same in a store of any content. */
+export function reachAtWorst(op: StoreOp): number {
+  if (op.type === "txn") {
+    const sum = (ops: readonly StoreOp[]): number => ops.reduce((all, one) => all + reachAtWorst(one), 0);
+    return rangeDeletionsIn(op) > UNFINISHED_MAX ? Infinity : Math.max(sum(op.success), sum(op.failure));
+  }
+  if (op.type === "put" || op.rangeEnd === "") return ENTRY_BYTES_MAX;
+  if (op.type === "deleteRange") return op.prevKv ? Infinity : SOME_BYTES;
+  if (op.countOnly) return 0;
+  return op.limit > 0 ? op.limit * ENTRY_BYTES_MAX : Infinity;
+}
+
+function rangeDeletionsIn(op: StoreOp): number {
+  if (op.type !== "txn") return op.type === "deleteRange" && op.rangeEnd !== "" ? 1 : 0;
+  return [...op.success, ...op.failure].reduce((all, one) => all + rangeDeletionsIn(one), 0);
+}
+
 /** @param isLeft whether large deletions are left for later */
 function reachWithin(state: StoreState, op: StoreOp, isLeft: boolean): number {
   switch (op.type) {
     case "put":
-      return 0;
+      // The former value moves to the history.
+      return bytesOf(keyOf(state, op.key)) * (op.ignoreValue ? 2 : 1);
     case "range":
       return op.countOnly ? 0 : bytesRead(state, op);
     case "deleteRange":
@@ -72,7 +91,15 @@ function bytesRead(state: StoreState, op: RangeOp): number {
   if (op.limit > 0 && hasFirst && isNow) return Math.min(bytesIn(state, op), bytesOfFirstIn(state, op));
   const bytes = bytesIn(state, op) + (isNow ? 0 : pastBytesIn(state, op));
   const most = op.limit > 0 ? Math.min(bytes, op.limit * ENTRY_BYTES_MAX) : bytes;
-  return isNow && !needsValue(op) ? Math.min(most, countNow(state, op) * KEY_BYTES) : most;
+  return isNow && !needsValue(op) ? Math.min(most, countNow(state, op) * KEY_BYTES + keyBytesIn(state, op)) : most;
+}
+
+/** The approximate length of all keys in a range. The first keys of a leaf's runs stand for its others. */
+function keyBytesIn(state: StoreState, range: KeyRange): number {
+  const from = bytesBefore(byKey, state.current, range.key);
+  return sampledSum(state.current, from, from + bytesIn(state, range), ({ firsts, count }) => {
+    return (count * firsts.reduce((sum, key) => sum + key.length, 0)) / firsts.length;
+  });
 }
 
 function bytesOfFirstIn({ current }: StoreState, { key, limit }: RangeOp): number {
