@@ -65,13 +65,17 @@ function* sweep(first: StoreState): Sweep {
   const { swept, compacted, changes } = first;
   let state = first;
   const versions = new FirstOf(byVersion.compare);
-  let seen = 0;
+  let [seen, keyBytes] = [0, 0];
   for (const change of entriesFrom(byRevision, changes, { revision: swept + 1, sub: 0 })) {
     if (change.revision > compacted) break;
     seen += 1;
     if (seen % SLICE_KEYS === 0) state = yield state;
-    if (change.replaced > 0) versions.add({ key: change.key, modRevision: change.replaced });
-    if (versions.count === TOGETHER) state = yield* without(state, versions);
+    if (change.replaced === 0) continue;
+    versions.add({ key: change.key, modRevision: change.replaced });
+    keyBytes += change.key.length;
+    if (versions.count < TOGETHER && keyBytes < TOGETHER_BYTES) continue;
+    state = yield* without(state, versions);
+    keyBytes = 0;
   }
   state = yield* without(state, versions);
   const left = dropBefore(byRevision, state.changes, { revision: compacted, sub: 0 });
@@ -80,6 +84,8 @@ function* sweep(first: StoreState): Sweep {
 
 /** The number of versions to sort before removing them one after the other, since neighbours are in the same place. */
 const TOGETHER = 20_000;
+/** The same for the length of their keys, which are in memory meanwhile. */
+const TOGETHER_BYTES = 2 * 1024 * 1024;
 
 /** Takes all versions out of `versions`, and removes them. Sorting them in one step would hold up clients. */
 function* without(first: StoreState, versions: FirstOf<VersionKey>): Generator<StoreState, StoreState, StoreState> {

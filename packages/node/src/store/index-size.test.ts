@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { Sweeper } from "./compact.ts";
 import { indexSizeOf } from "./index-size.ts";
 import { storeMachine } from "./machine.ts";
 import { del, put } from "./testing/requests.ts";
@@ -32,4 +33,9 @@ test("each version of a long key counts, and so does its place in a lease", () =
   expect(inLongKeys(after(...puts(100, () => put(longKey(0), ""))))).toBe(100);
   const leased = puts(100, (n) => put(longKey(n), "", { lease: "1" }));
   expect(inLongKeys(after({ type: "leaseGrant", id: "1", ttl: 60 }, ...leased))).toBe(200);
+});
+
+test("a compaction removes versions of long keys before it has collected many", () => {
+  const state = after(...puts(600, () => put(longKey(0), "")), { type: "compact", revision: 601 });
+  expect(new Sweeper().step(state)?.history.count).toBeLessThan(state.history.count);
 });

@@ -9,7 +9,7 @@ const SHORTAGES: { readonly [shortage in Shortage]: string } = {
   memory:
     "this process has been short of memory for half a minute, although the data are smaller than --quota-backend-bytes",
   index:
-    "the keys are so long that their index takes a sixth of Node's heap; delete some and compact, or raise --max-old-space-size",
+    "the keys are so long that their index has used up its share of Node's heap; delete some and compact, or raise --max-old-space-size",
 };
 
 export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents {
