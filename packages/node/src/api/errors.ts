@@ -140,12 +140,15 @@ export const REQUEST_ERRORS: Readonly<Record<RequestError, Status>> = {
 };
 
 /** Reasons why a watcher is cancelled or rejected; these have no code. */
-export const WATCH_ERRORS: Readonly<Record<"compacted" | "duplicateId" | "emptyRange" | "tooMany", string>> = {
+export const WATCH_ERRORS: Readonly<
+  Record<"compacted" | "duplicateId" | "emptyRange" | "tooMany" | "noMemory", string>
+> = {
   compacted: STORE_ERRORS.compacted.message,
   duplicateId: "mvcc: duplicate watch ID provided on the WatchStream",
   emptyRange: "mvcc: watcher range is empty",
   // etcd itself has no such limit.
   tooMany: "etcdserver: too many watchers on one stream",
+  noMemory: "quorate: this member has no memory for more watchers",
 };
 
 /** The same for a watcher that wants all events of a revision in one response. */

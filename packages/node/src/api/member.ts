@@ -9,6 +9,7 @@ import { REQUEST_ERRORS, STORE_ERRORS, fail } from "./errors.ts";
 import { hexIdToInt64 } from "./int64.ts";
 import type { Int64 } from "./int64.ts";
 import type { ResponseHeader } from "./messages.ts";
+import { WatcherRoom } from "./watch/room.ts";
 
 /** Long answers keep an old state of the store. They end after this time if the client does not read. */
 export const UNREAD_MS = 60_000;
@@ -35,6 +36,8 @@ export type ApiLimits = {
   readonly isUpgrading?: () => boolean;
   /** The maximum number of watchers in one stream, by default ten thousand. */
   readonly maxWatchersPerStream?: number;
+  /** The maximal memory of all watchers of the member, by default a share of the heap. */
+  readonly watcherBytes?: number;
   /** The maximum size of one revision's events for a watcher without fragments, by default what clients accept. */
   readonly maxWatchResponseBytes?: number;
   /** The minimum time to live of a lease in seconds. Shorter leases could end with every change of leaders. */
@@ -51,6 +54,7 @@ export class ApiMember {
   readonly backend: Backend;
   readonly limits: ApiLimits;
   readonly answerRoom: AnswerRoom;
+  readonly watcherRoom: WatcherRoom;
   readonly #clusterId: Int64;
   readonly #memberId: Int64;
   readonly #stopListeners = new Set<() => void>();
@@ -64,6 +68,7 @@ export class ApiMember {
     this.onFault = onFault;
     this.limits = limits;
     this.answerRoom = new AnswerRoom(limits.answerBytes ?? memoryShares().answerBytes);
+    this.watcherRoom = new WatcherRoom(limits.watcherBytes ?? memoryShares().watcherBytes);
     this.#clusterId = hexIdToInt64(backend.clusterId);
     this.#memberId = hexIdToInt64(backend.memberId);
   }

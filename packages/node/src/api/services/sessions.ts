@@ -1,6 +1,7 @@
 /** The service Sessions, which etcd does not have: see `proto/quorate.proto`. */
 
 import { randomBytes } from "node:crypto";
+import { memoryShares } from "../../memory.ts";
 import { SESSION_BYTES_MAX, SESSIONS_MAX } from "../../server/session-room.ts";
 import type { ApiMember } from "../member.ts";
 import type { OpenSessionResponse } from "../messages.ts";
@@ -15,7 +16,9 @@ export function sessionMethods(member: ApiMember): readonly NamedMethod[] {
       // All members must let the same sessions expire. Otherwise only some would carry out a request, and their data would
       // differ.
       const isFormer = isUpgrading?.() === true;
-      const limits = isFormer ? null : { now: Date.now(), sessionsMax: maxSessions, bytesMax: maxSessionBytes };
+      const isDefault = maxSessionBytes === SESSION_BYTES_MAX;
+      const bytesMax = isDefault ? Math.min(maxSessionBytes, Math.floor(memoryShares().sessionBytes)) : maxSessionBytes;
+      const limits = isFormer ? null : { now: Date.now(), sessionsMax: maxSessions, bytesMax };
       const nonce = randomBytes(8).toString("hex");
       const { value, revision } = await member.propose({ type: "sessionOpen", nonce, limits }, size);
       if (value.type !== "sessionOpened")

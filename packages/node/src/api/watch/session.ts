@@ -74,8 +74,7 @@ export class WatchSession {
 
   closed(): void {
     if (this.#progressTimer !== null) clearInterval(this.#progressTimer);
-    for (const watcher of this.#watchers.values()) this.#hub.delete(watcher);
-    this.#watchers.clear();
+    for (const watcher of this.#watchers.values()) this.#remove(watcher);
     this.#hub.forget(this);
     this.#room?.resolve();
   }
@@ -152,6 +151,7 @@ export class WatchSession {
       return this.#refuse(WATCH_ERRORS.tooMany);
     }
     if (watchId !== 0 && this.#watchers.has(watchId)) return this.#refuse(WATCH_ERRORS.duplicateId);
+    if (!this.#member.watcherRoom.take(range)) return this.#refuse(WATCH_ERRORS.noMemory);
 
     const watcher: Watcher = {
       id: watchId === 0 ? this.#freeId() : watchId,
@@ -191,7 +191,7 @@ export class WatchSession {
   }
 
   #remove(watcher: Watcher): void {
-    this.#watchers.delete(watcher.id);
+    if (this.#watchers.delete(watcher.id)) this.#member.watcherRoom.giveBack(watcher.range);
     this.#hub.delete(watcher);
   }
 
