@@ -175,3 +175,25 @@ test("what commands move into the history makes the state due, and later command
   expect(saved).toEqual([2]);
   expect(waits).toEqual([false, false, false, false, false, true]);
 });
+
+test("a cheap save is not put off because its changes have moved values into the history", () => {
+  const saved: number[] = [];
+  const saver = new StateSaver({
+    storage: {
+      settle: () => Promise.resolve(),
+      save: ({ applied }) => (saved.push(applied), new Promise(() => {})),
+      storeChunks: () => Promise.resolve(),
+      changedBytes: 0,
+      room: () => null,
+    },
+    limits: { commands: 100, bytes: 1_000_000, kept: 0.1, changedBytes: 1_000_000 },
+    electionMs: 1_000,
+    clock: new FakeClock(),
+    onFailure: () => undefined,
+    onReleased: () => undefined,
+  });
+  saver.onApplied(null, 10);
+  saver.onArchived(100_000);
+  saver.saveIfDue(() => ({ applied: 1, chunks: [] }), null, Infinity);
+  expect(saved).toEqual([1]);
+});

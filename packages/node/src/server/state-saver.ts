@@ -131,7 +131,9 @@ export class StateSaver {
     // A state this small can't exceed the limit for unsaved pages. Saving it early would only repeat writes of the same pages.
     const isSmall = stateBytes < limits.changedBytes * UNSAVED_TIMES;
     const isAlone = followers?.length === 0;
-    const changedBytes = storage.changedBytes + this.#archived;
+    // What was moved into the history only counts against the memory. The cheap saves that keep a start short go on.
+    const isFull = !isSmall && storage.changedBytes + this.#archived >= limits.changedBytes;
+    const changedBytes = isFull ? limits.changedBytes : storage.changedBytes;
     if (this.#isSaving || !this.#compaction.isDue(begun, changedBytes, { isAlone, isSmall })) return;
     this.#isSaving = true;
     const checkpoint = present();
