@@ -8,7 +8,8 @@ import { ask, lines, open } from "../testing/web.ts";
 
 let served: Served;
 beforeEach(async () => {
-  served = await serve();
+  // Those who wait don't depend on the memory for clients' watchers.
+  served = await serve({ watcherBytes: 0 });
   for (const id of ["10", "11", "12"]) served.backend.apply([{ type: "leaseGrant", id, ttl: 100 }]);
 });
 afterEach(async () => {

@@ -2,7 +2,9 @@ import { bufferOf } from "../../server/backend.ts";
 import type { KeyRange } from "../../store/types.ts";
 import { int64Of } from "../int64.ts";
 import type { ApiMember } from "../member.ts";
+import type { ServerStream } from "../transport/transport.ts";
 import type { WatchHub } from "./hub.ts";
+import { WatcherRoom } from "./room.ts";
 import { WatchSession } from "./session.ts";
 
 const NO_ID = { low: 0, high: 0, unsigned: false };
@@ -20,7 +22,7 @@ export function onChangeOf(
 ): () => void {
   // The first message only says that the watcher exists.
   let state: "begun" | "created" | "over" = "begun";
-  const session = new WatchSession(member, hub, {
+  const stream: ServerStream = {
     send: () => {
       if (state === "begun") state = "created";
       else if (state === "created") {
@@ -30,7 +32,9 @@ export function onChangeOf(
       return true;
     },
     finish: () => undefined,
-  });
+  };
+  // Its caller could not be told of a refusal. Each of these belongs to an open call, and those have their own limits.
+  const session = new WatchSession(member, hub, stream, new WatcherRoom(Infinity));
   const createRequest = {
     key: bufferOf(key),
     rangeEnd: bufferOf(rangeEnd),

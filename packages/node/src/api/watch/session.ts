@@ -12,6 +12,7 @@ import type { WatchHub } from "./hub.ts";
 import { intervalOf } from "./intervals.ts";
 import { encodeWatchResponse, portionsOf, responsesOf } from "./responses.ts";
 import type { RevisionFields } from "./responses.ts";
+import type { WatcherRoom } from "./room.ts";
 import { WatcherIndex } from "./watcher.ts";
 import type { Watcher } from "./watcher.ts";
 
@@ -36,6 +37,7 @@ export class WatchSession {
   readonly #member: ApiMember;
   readonly #hub: WatchHub;
   readonly #stream: ServerStream;
+  readonly #memory: WatcherRoom;
   readonly #watchers = new Map<number, Watcher>();
   #nextId = 0;
   #isPaused = false;
@@ -44,7 +46,8 @@ export class WatchSession {
   #room: { readonly promise: Promise<void>; readonly resolve: () => void } | null = null;
   #progressTimer: NodeJS.Timeout | null = null;
 
-  constructor(member: ApiMember, hub: WatchHub, stream: ServerStream) {
+  constructor(member: ApiMember, hub: WatchHub, stream: ServerStream, memory: WatcherRoom = member.watcherRoom) {
+    this.#memory = memory;
     this.#member = member;
     this.#hub = hub;
     this.#stream = stream;
@@ -151,7 +154,7 @@ export class WatchSession {
       return this.#refuse(WATCH_ERRORS.tooMany);
     }
     if (watchId !== 0 && this.#watchers.has(watchId)) return this.#refuse(WATCH_ERRORS.duplicateId);
-    if (!this.#member.watcherRoom.take(range)) return this.#refuse(WATCH_ERRORS.noMemory);
+    if (!this.#memory.take(range)) return this.#refuse(WATCH_ERRORS.noMemory);
 
     const watcher: Watcher = {
       id: watchId === 0 ? this.#freeId() : watchId,
@@ -191,7 +194,7 @@ export class WatchSession {
   }
 
   #remove(watcher: Watcher): void {
-    if (this.#watchers.delete(watcher.id)) this.#member.watcherRoom.giveBack(watcher.range);
+    if (this.#watchers.delete(watcher.id)) this.#memory.giveBack(watcher.range);
     this.#hub.delete(watcher);
   }
 
