@@ -129,6 +129,8 @@ export type MemoryShares = {
   readonly watcherBytes: number;
   /** The maximal size of the answers that are kept for sessions, unless a flag says otherwise. */
   readonly sessionBytes: number;
+  /** The maximal size of the commands that wait until the member has caught up. */
+  readonly catchUpBytes: number;
   /** The maximal size of the commands that clients wait for. */
   readonly pendingBytes: number;
 };
@@ -146,6 +148,7 @@ export function memoryShares(heapBytes: number = getHeapStatistics().heap_size_l
     answerBytes: heapBytes / 4,
     watcherBytes: heapBytes / 4,
     sessionBytes: heapBytes / 8,
+    catchUpBytes: heapBytes / 8,
     pendingBytes: heapBytes / 3,
   };
 }

@@ -33,6 +33,8 @@ import type { Backend, LeaseLife, MembershipResult, MemberStatus } from "./backe
 import { AutoCompactor } from "./auto-compactor.ts";
 import { failover } from "./failover.ts";
 import { forwardTo } from "./forwarding.ts";
+import { memoryShares } from "../memory.ts";
+import { CatchUpQueue } from "./catch-up-queue.ts";
 import { demandFitting, mayBeUnbearable } from "./command-limits.ts";
 import { LeaseCalls } from "./lease-calls.ts";
 import { Lessor } from "./lessor.ts";
@@ -59,6 +61,7 @@ export class Member implements Backend {
   readonly #membership: Membership;
   readonly #compactor: AutoCompactor | null;
   readonly #space: SpaceAlarm;
+  readonly #catchingUp = new CatchUpQueue(memoryShares().catchUpBytes);
   readonly #removals: RemovalQueue;
   readonly #olderCopy: OlderCopyCheck;
   readonly #appliedListeners = new Set<(store: StoreState) => void>();
@@ -137,7 +140,7 @@ export class Member implements Backend {
   // --- requests of the API
 
   async propose(command: ClientCommand): Promise<StoreResult> {
-    if (mayBeUnbearable(command)) await this.#replication.linearize();
+    if (mayBeUnbearable(command)) await this.#catchingUp.wait(command, () => this.#replication.linearize());
     demandFitting(this.store(), command);
     const refusal = this.#space.refusalOf(command);
     if (refusal !== null) {
