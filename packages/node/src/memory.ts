@@ -119,7 +119,7 @@ export type MemoryShares = {
   readonly logBytes: number;
   /** The memory for data that are also on the disk. */
   readonly cacheBytes: number;
-  /** The maximal size of the index of the keys. While all keys are deleted, it takes about three times as much. */
+  /** The maximal size of the index of the keys. While all keys are deleted, it takes several times as much. */
   readonly indexBytes: number;
   /** The maximal size of changed data that are not on the disk yet. They take about twice as much memory. */
   readonly changedBytes: number;

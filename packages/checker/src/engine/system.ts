@@ -172,7 +172,7 @@ export interface System {
   timeouts(sink: Sink): void;
   /** The parts of a state, with all values that were computed for them so far. */
   readonly parts: readonly Part[];
-  /** The fields that functions have looked for in vain, if the report needs them. */
+  /** The missing fields that functions have read, if the report needs them. */
   readonly missingFields?: MissingFields | null;
   /** Absent if a search of this system can't be continued by another process. */
   readonly memory?: SystemMemory;

@@ -49,7 +49,7 @@ test("a mutant is not valid if its property breaks without the edit too", async 
   expect(await breaksUnedited({ max: 3, small: 2 })).toBe(true);
 });
 
-test("a search for deadlocks alone takes the end that a quiescent property describes for none", async () => {
+test("a search for deadlocks alone accepts the ends that a quiescent property describes", async () => {
   const ending = (quiescent: { readonly [name: string]: () => boolean }) =>
     spec({
       about: "It ends at once.",

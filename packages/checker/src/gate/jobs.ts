@@ -212,7 +212,7 @@ export function withOnly(spec: Spec, property: string): Spec {
   };
 }
 
-/** If a spec has `quiescent` properties, a state without successors is no deadlock. So they have to stay, without a claim. */
+/** If a spec has `quiescent` properties, a state without successors is not a deadlock. So they stay, and always hold. */
 function alwaysTrue(properties: object = {}): { readonly [name: string]: () => boolean } {
   return Object.fromEntries(Object.keys(properties).map((name) => [name, () => true]));
 }

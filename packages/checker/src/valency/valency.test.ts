@@ -156,7 +156,7 @@ test.each<readonly [string, () => unknown, RegExp]>([
   expect(make).toThrow(message);
 });
 
-test("a counterexample that ends where nobody can go on still breaks when it is replayed", async () => {
+test("a counterexample that ends in a state without successors still breaks when it is replayed", async () => {
   const stuck = model(
     { outcome: value<string>("open") },
     {

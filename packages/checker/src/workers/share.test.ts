@@ -8,7 +8,7 @@ test("several searches report a misspelt field once", async () => {
   expect((await runInParts(misspeltCounter(), 2, 1)).missingFields).toEqual([MISSPELT]);
 });
 
-test("a field that one search looks for in vain is reported unless another one has met it", async () => {
+test("a missing field that one search reads is reported unless another one has met it", async () => {
   const branches = (last: { readonly [field: string]: boolean }) =>
     model(
       { branch: value<number>(0), role: value<{ readonly [field: string]: boolean }>({}) },

@@ -4,7 +4,7 @@
  */
 // Long for a reason: the API, other members and the node itself reach a member through this one class.
 
-import { nodeId } from "@quorate/core";
+import { nodeId, sizeOf as bytesOf } from "@quorate/core";
 import type { NodeId, Plain } from "@quorate/core";
 import { PeerError } from "../peers/index.ts";
 import type { ProtocolView } from "../protocols/index.ts";
@@ -34,7 +34,6 @@ import { AutoCompactor } from "./auto-compactor.ts";
 import { failover } from "./failover.ts";
 import { forwardTo } from "./forwarding.ts";
 import { memoryShares } from "../memory.ts";
-import { CatchUpQueue } from "./catch-up-queue.ts";
 import { demandFitting, mayBeUnbearable } from "./command-limits.ts";
 import { LeaseCalls } from "./lease-calls.ts";
 import { Lessor } from "./lessor.ts";
@@ -48,6 +47,7 @@ import { RemovalQueue } from "./removal-queue.ts";
 import type { ReplicationListener } from "./replication-listener.ts";
 import type { Replication } from "./replication-types.ts";
 import { snapshotFile } from "./snapshot-file.ts";
+import { PendingBytes } from "./pending-bytes.ts";
 import { SpaceAlarm } from "./quota.ts";
 
 export class Member implements Backend {
@@ -61,7 +61,8 @@ export class Member implements Backend {
   readonly #membership: Membership;
   readonly #compactor: AutoCompactor | null;
   readonly #space: SpaceAlarm;
-  readonly #catchingUp = new CatchUpQueue(memoryShares().catchUpBytes);
+  /** The commands that wait until this member has caught up. Without a quorum that takes long. */
+  readonly #catchingUp = new PendingBytes(memoryShares().catchUpBytes);
   readonly #removals: RemovalQueue;
   readonly #olderCopy: OlderCopyCheck;
   readonly #appliedListeners = new Set<(store: StoreState) => void>();
@@ -140,7 +141,7 @@ export class Member implements Backend {
   // --- requests of the API
 
   async propose(command: ClientCommand): Promise<StoreResult> {
-    if (mayBeUnbearable(command)) await this.#catchingUp.wait(command, () => this.#replication.linearize());
+    if (mayBeUnbearable(command)) await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
     demandFitting(this.store(), command);
     const refusal = this.#space.refusalOf(command);
     if (refusal !== null) {

@@ -82,8 +82,9 @@ test("only so many long keys are on their way at once", async () => {
   const done = Promise.resolve<StoreResult>({ ok: true, value: { type: "done" }, revision: 1 });
   const propose = (keyBytes: number) => alarm.whilePending(put("k".repeat(keyBytes), ""), () => done);
   const first = propose(30_000);
-  expect(() => propose(2_000)).toThrow(expect.objectContaining({ fault: "tooManyRequests" }));
-  await Promise.all([propose(1_000), first]);
+  const [long, short] = [propose(2_000), propose(1_000)];
+  await expect(long).rejects.toMatchObject({ fault: "tooManyRequests" });
+  await Promise.all([short, first]);
   await Promise.all([propose(12_000), propose(12_000)]);
 });
 

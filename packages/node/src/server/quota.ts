@@ -1,8 +1,8 @@
 /** Refuses writes when the data have reached their maximum size, or this process is running out of memory. */
 
 import { memoryShares } from "../memory.ts";
-import { MemberError } from "./backend.ts";
 import type { MemberEvents, Shortage } from "./member-options.ts";
+import { PendingBytes } from "./pending-bytes.ts";
 import { alarmsOf, indexSizeOf, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { ClientCommand, MemberId, StoreCommand, StoreOp, StoreResult } from "../store/types.ts";
@@ -62,11 +62,12 @@ export class SpaceAlarm {
   /** The size of the store at the last write, and how much it has gone up and down since its index last had room. */
   #size = 0;
   #changedBytes = 0;
-  #pendingKeyBytes = 0;
+  readonly #pendingKeys: PendingBytes;
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
     this.#indexBytesMax = options.indexBytes ?? memoryShares().indexBytes;
+    this.#pendingKeys = new PendingBytes(this.#indexBytesMax * PENDING_SHARE);
   }
 
   /** The answer to a command that there is no space for, or null. */
@@ -80,16 +81,10 @@ export class SpaceAlarm {
     return fullMs === 0 ? null : Promise.resolve({ revision: store().revision, ok: false, error: "noSpace" });
   }
 
-  /** Proposes a command by `propose`. @throws MemberError `tooManyRequests` if too many long keys are on their way */
+  /** Proposes a command by `propose`. @throws MemberError (by rejection) `tooManyRequests` if too many long keys are on their way */
   whilePending(command: ClientCommand, propose: () => Promise<StoreResult>): Promise<StoreResult> {
     const bytes = longKeyBytesIn(command);
-    if (bytes === 0) return propose();
-    const isTooMuch = this.#pendingKeyBytes + bytes > this.#indexBytesMax * PENDING_SHARE;
-    if (isTooMuch && this.#pendingKeyBytes > 0) throw new MemberError("tooManyRequests");
-    this.#pendingKeyBytes += bytes;
-    return propose().finally(() => {
-      this.#pendingKeyBytes -= bytes;
-    });
+    return bytes === 0 ? propose() : this.#pendingKeys.during(bytes, propose);
   }
 
   /** The heap would not show it in time: a deletion needs room as well, and Node keeps the longest keys outside of the heap. */

@@ -150,7 +150,8 @@ test("changed pages are a reason to save only if the state is larger than what m
   expect([2 * LIMIT - 1, 2 * LIMIT].map(isSaved)).toEqual([false, true]);
 });
 
-test("what commands move into the history makes the state due, and later commands wait", () => {
+/** A saver whose first save never ends, and the states that it has begun to save. */
+function slow(limits: { readonly commands: number; readonly changedBytes: number }) {
   const saved: number[] = [];
   const saver = new StateSaver({
     storage: {
@@ -160,12 +161,17 @@ test("what commands move into the history makes the state due, and later command
       changedBytes: 0,
       room: (bytesMax, added) => (added < bytesMax ? null : Promise.resolve()),
     },
-    limits: { commands: 1_000, bytes: 1_000_000, kept: 0.1, changedBytes: LIMIT },
+    limits: { ...limits, bytes: 1_000_000, kept: 0.1 },
     electionMs: 1_000,
     clock: new FakeClock(),
     onFailure: () => undefined,
     onReleased: () => undefined,
   });
+  return { saver, saved };
+}
+
+test("what commands move into the history makes the state due, and later commands wait", () => {
+  const { saver, saved } = slow({ commands: 1_000, changedBytes: LIMIT });
   const waits = [1, 2, 3, 4, 5, 6].map((applied) => {
     saver.onApplied(null);
     saver.onArchived(0.6 * LIMIT);
@@ -177,21 +183,7 @@ test("what commands move into the history makes the state due, and later command
 });
 
 test("a cheap save is not put off because its changes have moved values into the history", () => {
-  const saved: number[] = [];
-  const saver = new StateSaver({
-    storage: {
-      settle: () => Promise.resolve(),
-      save: ({ applied }) => (saved.push(applied), new Promise(() => {})),
-      storeChunks: () => Promise.resolve(),
-      changedBytes: 0,
-      room: () => null,
-    },
-    limits: { commands: 100, bytes: 1_000_000, kept: 0.1, changedBytes: 1_000_000 },
-    electionMs: 1_000,
-    clock: new FakeClock(),
-    onFailure: () => undefined,
-    onReleased: () => undefined,
-  });
+  const { saver, saved } = slow({ commands: 100, changedBytes: 1_000_000 });
   saver.onApplied(null, 10);
   saver.onArchived(100_000);
   saver.saveIfDue(() => ({ applied: 1, chunks: [] }), null, Infinity);

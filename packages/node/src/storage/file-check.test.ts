@@ -53,14 +53,19 @@ test.each([24, 5_000])("a large value that its own transaction replaces with %i 
   checkAfterEach([[put(1, 130_000), put(1, size)], [put(2, 10)], [remove(1)]]),
 );
 
+/** The bytes of a new database with one record. */
+async function fileWith(directory: string, record: Operation) {
+  mkdirSync(directory);
+  const database = openDatabase(directory, false);
+  await database.commit([record]);
+  await database.close();
+  const file = readFileSync(dataFile(directory));
+  return { file, pageSize: file.readUInt32LE(PAGE_HEADER + 24) };
+}
+
 test("a value that is one byte longer than its pages is refused", () =>
   inFolder(async (directory) => {
-    mkdirSync(directory);
-    const database = openDatabase(directory, false);
-    await database.commit([put(1, 130_000)]);
-    await database.close();
-    const file = readFileSync(dataFile(directory));
-    const pageSize = file.readUInt32LE(PAGE_HEADER + 24);
+    const { file, pageSize } = await fileWith(directory, put(1, 130_000));
     const room = Math.ceil((PAGE_HEADER + 130_000) / pageSize) * pageSize - PAGE_HEADER;
     const checkWith = (size: number) => () => {
       // A value's size stands eight bytes before its key.
@@ -74,12 +79,7 @@ test("a value that is one byte longer than its pages is refused", () =>
 
 test.each([0x4000, 0x8000])("a page with the flag %i, which keeps LMDB from writing it, is refused", (flag) =>
   inFolder(async (directory) => {
-    mkdirSync(directory);
-    const database = openDatabase(directory, false);
-    await database.commit([put(1, 10)]);
-    await database.close();
-    const file = readFileSync(dataFile(directory));
-    const pageSize = file.readUInt32LE(PAGE_HEADER + 24);
+    const { file, pageSize } = await fileWith(directory, put(1, 10));
     const flagsAt = Math.floor(file.lastIndexOf(entryKey(1)) / pageSize) * pageSize + 18;
     file.writeUInt16LE(file.readUInt16LE(flagsAt) | flag, flagsAt);
     writeFileSync(dataFile(directory), file);

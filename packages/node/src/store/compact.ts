@@ -84,7 +84,7 @@ function* sweep(first: StoreState): Sweep {
 
 /** The number of versions to sort before removing them one after the other, since neighbours are in the same place. */
 const TOGETHER = 20_000;
-/** The same for the length of their keys, which are in memory meanwhile. */
+/** The same for the length of their keys, which stay in memory until then. */
 const TOGETHER_BYTES = 2 * 1024 * 1024;
 
 /** Takes all versions out of `versions`, and removes them. Sorting them in one step would hold up clients. */

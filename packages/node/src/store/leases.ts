@@ -17,7 +17,7 @@ export function onLeaseGrant(state: StoreState, { id, ttl }: { readonly id: Leas
   return done({ ...state, grants: grant, leases: put(byLease, state.leases, { id, ttl, grant }) });
 }
 
-/** Is told of each step of a command that may change more than fits into memory, so that changed pages can be written meanwhile. */
+/** Is told of each step of a command that may change more than fits into memory, so that changed pages can be written between them. */
 export type OnStep = (before: StoreState, after: StoreState) => void;
 
 /** Deletes the lease and its keys, in order and at one revision. Only a few of them are in memory at a time. */

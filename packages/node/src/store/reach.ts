@@ -44,7 +44,7 @@ export function reachOf(state: StoreState, op: StoreOp): number {
   return reachWithin(state, op, largeDeletionsIn(state, op) <= UNFINISHED_MAX);
 }
 
-/** The same in a store of any content. */
+/** The most that it can be in any store, with the default of `--max-request-bytes`. */
 export function reachAtWorst(op: StoreOp): number {
   if (op.type === "txn") {
     const sum = (ops: readonly StoreOp[]): number => ops.reduce((all, one) => all + reachAtWorst(one), 0);
