@@ -72,6 +72,10 @@ export const MEMBER_FAULTS: Readonly<Record<MemberFault, Status>> = {
     CODE.resourceExhausted,
     "the request changes keys, and reads too much at once for the members' memory: use smaller ranges, ask for no previous values, or read in a transaction without changes",
   ),
+  tooMuchWork: own(
+    CODE.resourceExhausted,
+    "the request changes keys, and goes through the same ranges so often that it would hold up all other writes: use fewer conditions and reads on wide ranges",
+  ),
   stopped: etcd(CODE.unavailable, "server stopped"),
   unhealthyCluster: etcd(CODE.unavailable, "unhealthy cluster"),
   learnerNotReady: etcd(CODE.failedPrecondition, "can only promote a learner member which is in sync with leader"),

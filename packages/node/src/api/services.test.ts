@@ -195,6 +195,8 @@ describe.each([
       tooManyRequests: "RESOURCE_EXHAUSTED etcdserver: too many requests",
       tooMuchData:
         "RESOURCE_EXHAUSTED quorate: the request changes keys, and reads too much at once for the members' memory: use smaller ranges, ask for no previous values, or read in a transaction without changes",
+      tooMuchWork:
+        "RESOURCE_EXHAUSTED quorate: the request changes keys, and goes through the same ranges so often that it would hold up all other writes: use fewer conditions and reads on wide ranges",
       tooLarge: "INVALID_ARGUMENT etcdserver: request is too large",
       stopped: "UNAVAILABLE etcdserver: server stopped",
       unhealthyCluster: "UNAVAILABLE etcdserver: unhealthy cluster",

@@ -15,6 +15,7 @@ import type { StoreState } from "../store/state.ts";
  * - tooManyRequests: too many requests are in progress already
  * - tooLarge: the command does not fit into a message between members
  * - tooMuchData: the command reads more data than members have memory for
+ * - tooMuchWork: the command reads the same data so often that it would hold up all others
  * - stopped: the member is shutting down
  * - unhealthyCluster: a change of membership that would leave the cluster without a quorum, or while it has none
  * - learnerNotReady: the learner lacks too much of the log to become a voter
@@ -35,6 +36,7 @@ export type MemberFault =
   | "tooManyRequests"
   | "tooLarge"
   | "tooMuchData"
+  | "tooMuchWork"
   | "stopped"
   | "unhealthyCluster"
   | "learnerNotReady"

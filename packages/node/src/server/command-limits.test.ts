@@ -7,8 +7,8 @@ import { peerLimits } from "../peers/index.ts";
 import { contentOf, TXN_NESTING_MAX } from "../store/index.ts";
 import { del, get, put } from "../store/testing/requests.ts";
 import { after, run } from "../store/testing/run.ts";
-import type { ClientCommand, DeleteRangeOp, RangeOp, StoreOp, TxnOp } from "../store/types.ts";
-import { isBearable, isSendable, mayBeUnbearable } from "./command-limits.ts";
+import type { ClientCommand, Compare, DeleteRangeOp, RangeOp, StoreOp, TxnOp } from "../store/types.ts";
+import { isBearable, isSendable, isTooMuchWork, mayBeUnbearable } from "./command-limits.ts";
 import { once } from "./session-machine.ts";
 
 function txn(...success: readonly StoreOp[]): TxnOp {
@@ -150,5 +150,49 @@ describe("a command that members have no memory for", () => {
       expect(isBorne(txn(op))).toBe(true);
     for (const op of [get("", "\0", { keysOnly: true }), get("", "\0", { countOnly: true })])
       expect(isBorne(txn(op))).toBe(true);
+  });
+});
+
+describe("a transaction that goes through the same keys again and again", () => {
+  const store = after(...Array.from({ length: 2_000 }, (_, at) => put(`key/${1_000 + at}`, "v".repeat(1_000))));
+  const isRefused = (command: ClientCommand): boolean => isTooMuchWork(store, command, 0);
+  const exist = (key: string, rangeEnd: string): Compare => {
+    return { key, rangeEnd, target: "version", result: "greater", revision: 0 };
+  };
+  const asking = (count: number): TxnOp => ({
+    ...txn(put("a", "1")),
+    compare: Array.from({ length: count }, () => exist("key/", "key0")),
+  });
+  const reading = (more: Partial<RangeOp>): TxnOp => ({
+    ...txn(),
+    success: Array.from({ length: 20 }, () => get("key/", "key0", more)),
+  });
+
+  test("is refused, however its conditions are wrapped, and only by a member that has caught up", () => {
+    const request = { type: "sessionRequest", client: "1", sequence: 1, acknowledged: 1, command: asking(10) } as const;
+    for (const command of [asking(10), txn(asking(5), txn(asking(5))), request]) {
+      expect([isRefused(command), mayBeUnbearable(command)]).toEqual([true, true]);
+    }
+    expect([isRefused(asking(8)), mayBeUnbearable(asking(8))]).toEqual([false, false]);
+  });
+
+  test("is taken if the store is small, its ranges don't overlap, or only one branch is carried out", () => {
+    const apart = Array.from({ length: 100 }, (_, at) => exist(`key/${1_000 + 20 * at}`, `key/${1_020 + 20 * at}`));
+    expect(isTooMuchWork(store, asking(128))).toBe(false);
+    expect(isRefused({ ...txn(), compare: apart })).toBe(false);
+    expect(isRefused({ ...txn(asking(5)), failure: [asking(5)] })).toBe(false);
+  });
+
+  test.each<[Partial<RangeOp>, boolean]>([
+    [{ limit: 1, sortTarget: "mod", sortOrder: "descend" }, true],
+    [{ limit: 1, minModRevision: 5_000 }, true],
+    [{ limit: 1, sortOrder: "descend", revision: 2_000 }, true],
+    [{ keysOnly: true }, true],
+    [{ limit: 1 }, false],
+    [{ limit: 1, sortOrder: "descend" }, false],
+    [{ limit: 1, revision: 2_000 }, false],
+    [{ countOnly: true }, false],
+  ])("with reads of %o is refused: %s", (more, is) => {
+    expect(isRefused(reading(more))).toBe(is);
   });
 });

@@ -5,7 +5,7 @@
 
 import type { Plain } from "@quorate/core";
 import { memoryShares } from "../memory.ts";
-import { reachAtWorst, reachOf } from "../store/index.ts";
+import { reachAtWorst, reachOf, scannedBytesOf, scansIn, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
 import type { ClientCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
@@ -18,10 +18,15 @@ const PARTS_MAX = VALUES_MAX - 128 * 1024;
 
 const ANSWER_BYTES = memoryShares().answerBytes;
 
-/** @throws MemberError `tooLarge` or `tooMuchData` */
+/** A transaction may go through all data so many times. In a small store it may do so more often, up to `SCANNED_BYTES`. */
+const PASSES_MAX = 8;
+const SCANNED_BYTES = 4 * 1024 ** 3;
+
+/** @throws MemberError `tooLarge`, `tooMuchData` or `tooMuchWork` */
 export function demandFitting(store: StoreState, command: ClientCommand): void {
   if (!isSendable(command)) throw new MemberError("tooLarge");
   if (!isBearable(store, command)) throw new MemberError("tooMuchData");
+  if (isTooMuchWork(store, command)) throw new MemberError("tooMuchWork");
 }
 
 /** Whether the command fits into a message between members. The store limits its depth: `TXN_NESTING_MAX`. */
@@ -48,8 +53,16 @@ export function isBearable(store: StoreState, command: ClientCommand, bytesMax: 
   return (command.type !== "txn" && command.type !== "deleteRange") || reachOf(store, command) <= bytesMax;
 }
 
-/** Whether that depends on the store. A member that lags behind would then judge by too little data, so it has to catch up first. */
+/** Whether the command reads the same data so often that later commands would wait too long, and so would the next start. */
+export function isTooMuchWork(store: StoreState, command: ClientCommand, bytesMax: number = SCANNED_BYTES): boolean {
+  if (command.type === "sessionRequest") return isTooMuchWork(store, command.command, bytesMax);
+  if (command.type !== "txn" || scansIn(command) <= PASSES_MAX) return false;
+  return scannedBytesOf(store, command) > Math.max(bytesMax, PASSES_MAX * sizeOf(store));
+}
+
+/** Whether these two depend on the store. A member that lags behind would then judge by too little data, so it has to catch up first. */
 export function mayBeUnbearable(command: ClientCommand, bytesMax: number = ANSWER_BYTES): boolean {
   if (command.type === "sessionRequest") return mayBeUnbearable(command.command, bytesMax);
-  return (command.type === "txn" || command.type === "deleteRange") && reachAtWorst(command) > bytesMax;
+  if (command.type !== "txn" && command.type !== "deleteRange") return false;
+  return reachAtWorst(command) > bytesMax || scansIn(command) > PASSES_MAX;
 }

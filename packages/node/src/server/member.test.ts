@@ -1,12 +1,15 @@
 /** A member that does not lead, and the results of its questions to the leader. */
 
+import { setImmediate } from "node:timers/promises";
 import { nodeId } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { expect, test } from "vitest";
+import { memoryShares } from "../memory.ts";
 import { PeerError } from "../peers/index.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { storeMachine } from "../store/index.ts";
 import { del, put } from "../store/testing/requests.ts";
+import { after } from "../store/testing/run.ts";
 import { Member } from "./member.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { OlderCopyError } from "./older-copy.ts";
@@ -15,12 +18,15 @@ import type { Replication } from "./replication-types.ts";
 
 const leader = nodeId("00000000000000b2");
 
+const never = (): Promise<never> => new Promise(() => undefined);
+const done: Replication["propose"] = () => Promise.resolve({ ok: true, value: { type: "done" }, revision: 1 });
+
 type Forward = Parameters<MemberOptions["replicate"]>[1];
 
 /** A follower that asks its leader by `ask`. */
 function follower(
   ask: () => Promise<Plain>,
-  change: Partial<Pick<Replication, "propose" | "linearize">> &
+  change: Partial<Pick<Replication, "propose" | "linearize" | "store">> &
     Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure">> = {},
 ): { readonly member: Member; readonly forward: Forward; readonly listener: ReplicationListener | null } {
   let forward: Forward = () => Promise.reject(new Error("There is no replication."));
@@ -41,7 +47,7 @@ function follower(
     keepsAcknowledged: true,
     acknowledgedBy: () => null,
     followers: () => null,
-    store: storeMachine.initial,
+    store: change.store ?? storeMachine.initial,
     applied: 0,
     appliedThrough: 0,
     committedMembers: [],
@@ -162,9 +168,43 @@ test("a member that runs out of memory refuses what needs more, raises the alarm
   expect(proposed).toEqual(["alarmRaise", "compact"]);
 });
 
+test("a session's request reaches the store of a member that runs out of memory only if the store refuses what is new", async () => {
+  const request = {
+    type: "sessionRequest",
+    client: "1",
+    sequence: 1,
+    acknowledged: 1,
+    command: put("a", "1"),
+  } as const;
+  const answerWith = (store: Replication["store"]) =>
+    follower(never, { store, propose: done, memoryFullMs: () => 1 }).member.propose(request);
+  await expect(answerWith(storeMachine.initial)).rejects.toMatchObject({ fault: "tooManyRequests" });
+  const alarm = { type: "alarmRaise", member: "00000000000000a1", alarm: "noSpace" } as const;
+  expect(await answerWith(after(alarm))).toMatchObject({ ok: true });
+});
+
+const LONG_KEY = "k".repeat(1024 * 1024);
+
+test.each([
+  ["for it to catch up", del(LONG_KEY, "z", true), memoryShares().catchUpBytes],
+  ["with long keys", put(LONG_KEY, ""), memoryShares().indexBytes / 4],
+])("a member limits the requests that wait %s", async (_, command, bytesMax) => {
+  const { member } = follower(never, { propose: never, linearize: never });
+  const refused: unknown[] = [];
+  const fitting = Math.floor(bytesMax / LONG_KEY.length);
+  const ask = async (count: number): Promise<number> => {
+    for (let at = 0; at < count; at++) member.propose(command).catch((error: unknown) => refused.push(error));
+    await setImmediate();
+    return refused.length;
+  };
+  expect(await ask(fitting - 1)).toBe(0);
+  expect(await ask(2)).toBeGreaterThan(0);
+  expect(refused[0]).toMatchObject({ fault: "tooManyRequests" });
+});
+
 test("a member catches up before it judges a request that may read too much, and not before others", async () => {
   const { member } = follower(() => Promise.reject(new Error("No member is asked.")), {
-    propose: () => Promise.resolve({ ok: true, value: { type: "done" }, revision: 1 }),
+    propose: done,
     linearize: () => Promise.reject(new Error("It lags behind.")),
   });
   await expect(member.propose(del("a", "z", true))).rejects.toThrow("It lags behind.");
@@ -179,7 +219,7 @@ test("a member ends if its leader knows that its data directory is an older copy
     { leader, term: 1, commitIndex: 0, lastIndex: 0, voters: [leader], learners: [], isSettled: true },
     false,
   );
-  await new Promise((resolve) => setImmediate(resolve));
+  await setImmediate();
   expect(failures).toEqual([expect.any(OlderCopyError)]);
   member.stop();
 });

@@ -11,6 +11,7 @@ import type { ProtocolView } from "../protocols/index.ts";
 import {
   alarmsOf,
   compactedOf,
+  isFull,
   isRemoved,
   leaseGrantOf,
   leaseTtlOf,
@@ -146,8 +147,10 @@ export class Member implements Backend {
     const refusal = this.#space.refusalOf(command);
     if (refusal !== null) {
       const refused = await refusal;
-      // It may have been carried out while there was space: its session then has the answer. If not, the store refuses it.
       if (command.type !== "sessionRequest") return refused;
+      // It may have been carried out while there was space: its session then has the answer. If not, the store refuses it.
+      // Without the alarm the store would take it, so the client has to ask again later.
+      if (!isFull(this.store())) throw new MemberError("tooManyRequests");
     }
     try {
       const { spans } = this.#options;

@@ -4,14 +4,14 @@ import { committed, deleteAll, draftOf, keyOf } from "./keys.ts";
 import { byKey, byLease } from "./orders.ts";
 import { Pace } from "./slices.ts";
 import type { Slices } from "./slices.ts";
-import { done, failed, keysFrom } from "./state.ts";
+import { done, failed, isFull, keysFrom } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
 import { find } from "./tree/read.ts";
 import { put, remove } from "./tree/write.ts";
 import type { KeyValue, LeaseId } from "./types.ts";
 
 export function onLeaseGrant(state: StoreState, { id, ttl }: { readonly id: LeaseId; readonly ttl: number }): Applied {
-  if (state.alarms.some(({ alarm }) => alarm === "noSpace")) return failed(state, "noSpace");
+  if (isFull(state)) return failed(state, "noSpace");
   if (find(byLease, state.leases, id) !== null) return failed(state, "leaseExists");
   const grant = state.grants + 1;
   return done({ ...state, grants: grant, leases: put(byLease, state.leases, { id, ttl, grant }) });

@@ -111,12 +111,13 @@ function bytesOf(kv: KeyValue | null): number {
 }
 
 /** The approximate size of a range's keys and values, or more, O(log n). */
-function bytesIn(state: StoreState, range: KeyRange): number {
+export function bytesIn(state: StoreState, range: KeyRange): number {
   if (range.rangeEnd === "") return bytesOf(keyOf(state, range.key));
   return bytesWithin(byKey, state.current, range, (key) => key);
 }
 
-function pastBytesIn({ history, deletions }: StoreState, range: KeyRange): number {
+/** The same for its replaced and deleted versions. */
+export function pastBytesIn({ history, deletions }: StoreState, range: KeyRange): number {
   const deleted = deletions.reduce((sum, { keys }) => sum + bytesWithin(byKey, keys, range, (key) => key), 0);
   return deleted + bytesWithin(byVersion, history, range, (key) => ({ key, modRevision: 0 }));
 }

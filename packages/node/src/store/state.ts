@@ -172,3 +172,8 @@ export function isRemoved({ members, removedMembers }: StoreState, id: MemberId)
 export function alarmsOf(state: StoreState): readonly StoreAlarm[] {
   return state.alarms;
 }
+
+/** Whether the alarm NOSPACE is raised. */
+export function isFull({ alarms }: StoreState): boolean {
+  return alarms.some(({ alarm }) => alarm === "noSpace");
+}

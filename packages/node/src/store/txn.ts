@@ -10,7 +10,7 @@ import { byLease } from "./orders.ts";
 import { keysNow, rangeIn, revisionFault } from "./range.ts";
 import { isMany } from "./reach.ts";
 import type { Slices } from "./slices.ts";
-import { failed } from "./state.ts";
+import { failed, isFull } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
 import { find } from "./tree/read.ts";
 import type { DeleteRangeOp, OpResult, PutOp, RangeOp, StoreError, StoreOp, TxnOp } from "./types.ts";
@@ -47,10 +47,6 @@ function concluded(before: StoreState, written: Written): Applied {
   if (!written.ok) return failed(before, written.error);
   const state = committed(written.draft);
   return { state, result: { ok: true, value: written.value, revision: state.revision } };
-}
-
-function isFull({ alarms }: StoreState): boolean {
-  return alarms.some(({ alarm }) => alarm === "noSpace");
 }
 
 function mayPut(op: StoreOp): boolean {

@@ -117,7 +117,8 @@ export function* countAt(state: StoreState, range: KeyRange, revision: number): 
   return isShorterBack ? yield* countBack(state, range, revision) : yield* countVisible(state, range, revision);
 }
 
-function changesSince({ changes, deletions }: StoreState, revision: number): number {
+/** The number of changes after a revision, O(log n). */
+export function changesSince({ changes, deletions }: StoreState, revision: number): number {
   const recorded = changes.count - rank(byRevision, changes, { revision: revision + 1, sub: 0 });
   return deletions.reduce((sum, { revision: at, keys }) => sum + (at > revision ? keys.count : 0), recorded);
 }
