@@ -1,13 +1,11 @@
 /** `quorate-check replay` runs a saved counterexample again with today's code. */
 
 import { existsSync, readFileSync } from "node:fs";
-import { CALL_MILLISECONDS_MAX, returnsWithin } from "../call-timeout.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { claimOf } from "../diagram/claim.ts";
 import type { Diagram } from "../diagram/diagram.ts";
 import { diagramOf } from "../diagram/from-trace.ts";
 import type { Claim } from "../diagram/from-trace.ts";
-import type { System } from "../engine/system.ts";
 import type { Model } from "../model/model.ts";
 import { explainManifestError } from "../catalog/explain.ts";
 import { findRoot, select } from "../catalog/catalog.ts";
@@ -23,10 +21,8 @@ import type { Progress, PropertyResult } from "../run.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
 import { fromItf } from "../trace/itf.ts";
 import type { TraceOrigin } from "../trace/itf.ts";
-import { replay } from "../trace/replay.ts";
-import type { ReplayResult } from "../trace/replay.ts";
+import { replayInTime } from "../trace/timed-replay.ts";
 import type { Trace } from "../trace/trace.ts";
-import { lastCall } from "../values/purity.ts";
 import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -91,22 +87,6 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
         ? await searchAgain(console, spec, parameters, origin, trace.length, options)
         : EXIT.expectation;
   }
-}
-
-/** Each step has this time besides that of one slow call, so that the longest traces end in time. */
-const STEP_MILLISECONDS = 100;
-
-/** @throws UserError if a function of the spec does not return */
-function replayInTime(system: System, trace: Trace, origin: TraceOrigin): ReplayResult {
-  // That may take a search of any length.
-  if (isAboutRuns(origin.kind)) return replay(system, trace, origin);
-  const results: ReplayResult[] = [];
-  const milliseconds = CALL_MILLISECONDS_MAX + trace.length * STEP_MILLISECONDS;
-  returnsWithin(milliseconds, () => results.push(replay(system, trace, origin)));
-  const [result] = results;
-  if (result !== undefined) return result;
-  const seconds = Math.round((performance.now() - lastCall.at) / 1000);
-  throw new UserError(EXIT.evaluation, `${origin.spec}: ${lastCall.name} has not returned for ${seconds} s.`);
 }
 
 /**

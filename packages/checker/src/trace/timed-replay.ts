@@ -1,0 +1,32 @@
+/** A replay that ends even if a function of the spec does not return. */
+
+import { CALL_MILLISECONDS_MAX, returnsWithin } from "../call-timeout.ts";
+import type { System } from "../engine/system.ts";
+import { EXIT, UserError } from "../exit.ts";
+import { isAboutRuns } from "../properties.ts";
+import { lastCall } from "../values/purity.ts";
+import type { TraceOrigin } from "./itf.ts";
+import { replay } from "./replay.ts";
+import type { ReplayResult } from "./replay.ts";
+import type { Trace } from "./trace.ts";
+
+/** Each step has this time besides that of one slow call, so that the longest traces end in time. */
+const STEP_MILLISECONDS = 100;
+
+/** @throws UserError if a function of the spec does not return */
+export function replayInTime(
+  system: System,
+  trace: Trace,
+  origin: Pick<TraceOrigin, "spec" | "property" | "kind">,
+  callMilliseconds: number = CALL_MILLISECONDS_MAX,
+): ReplayResult {
+  // That may take a search of any length.
+  if (isAboutRuns(origin.kind)) return replay(system, trace, origin);
+  const results: ReplayResult[] = [];
+  const milliseconds = callMilliseconds + trace.length * STEP_MILLISECONDS;
+  returnsWithin(milliseconds, () => results.push(replay(system, trace, origin)));
+  const [result] = results;
+  if (result !== undefined) return result;
+  const seconds = Math.round((performance.now() - lastCall.at) / 1000);
+  throw new UserError(EXIT.evaluation, `${origin.spec}: ${lastCall.name} has not returned for ${seconds} s.`);
+}
