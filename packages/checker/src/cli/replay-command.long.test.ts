@@ -64,3 +64,21 @@ test("a saved trace still breaks, holds once the property is mended, and no long
   );
   expect(throws.code).toBe(EXIT.evaluation);
 });
+
+test("a property that the mended code never tests is not said to break, nor to hold", async () => {
+  const source = (next: string): string => `
+    import { model, spec, value } from "@quorate/checker";
+    const build = () => model({ at: value("idle") }, {
+      actions: (action) => ({ go: action(({ at }) => (at === "idle" ? ${next} : undefined)) }),
+      fairness: "weak",
+      deadlock: "allowed",
+      leadsTo: { recovers: [({ at }) => at === "stuck", ({ at }) => at === "done"] },
+    });
+    export default spec({ about: "gets stuck", parameters: {}, build });`;
+  workplace.write("stuck.ts", source(`[{ at: "stuck" }, { at: "done" }]`));
+  await workplace.check("run", "stuck.ts", "--trace", "stuck.json");
+  workplace.write("stuck.ts", source(`{ at: "done" }`));
+  const { stdout, code } = await workplace.check("replay", "stuck.json");
+  expect(stdout).toMatch(/\nrecovers is not tested today, so it is not known to hold\.\n$/);
+  expect(code).toBe(EXIT.expectation);
+});

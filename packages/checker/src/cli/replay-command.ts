@@ -112,7 +112,9 @@ async function searchAgain(
   if (result.failure !== null) return EXIT.evaluation;
   const traces = isAboutRuns(kind) ? "runs" : `traces of up to ${length} states`;
   if (result.verdict === "violated") {
-    console.report(console.colors.red(`${property} still breaks, by this other trace.`));
+    const isBroken = result.properties.some(({ verdict }) => verdict === "violated");
+    const what = isBroken ? "still breaks, by this other trace" : "is not tested today, so it is not known to hold";
+    console.report(console.colors.red(`${property} ${what}.`));
     return EXIT.expectation;
   }
   if (result.limit !== null && result.limit !== "max-depth") {

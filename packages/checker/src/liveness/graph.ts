@@ -43,6 +43,8 @@ export class Graph {
   isBounded = false;
   /** Whether the constraint excludes any initial state. */
   lacksBeginnings = false;
+  /** The states with a successor that the constraint excludes, in order. Their transitions need not be recorded. */
+  readonly cut: WordList = new WordList();
   readonly #marks: readonly WordList[];
   /** By property: the marks of all states together. */
   readonly #met: number[];
@@ -78,6 +80,17 @@ export class Graph {
     this.targets.push(target);
     this.tasks.push(task);
     this.events?.add(action, detail);
+  }
+
+  /** Notes that the constraint excludes a successor of the last state. */
+  addCut(): void {
+    const state = this.size - 1;
+    if (this.cut.words[this.cut.length - 1] !== state) this.cut.push(state);
+  }
+
+  /** Whether the constraint excludes any state. */
+  get isConstrained(): boolean {
+    return this.lacksBeginnings || this.cut.length > 0;
   }
 
   /** Ends the list of transitions, once all states are added. */

@@ -3,7 +3,7 @@ import { findFairRun } from "./fair-run.ts";
 import type { Run } from "./fair-run.ts";
 import type { Graph } from "./graph.ts";
 import { firstWithoutWay } from "./reachability.ts";
-import { waitingStates } from "./waiting.ts";
+import { isWaiting, waitingStates } from "./waiting.ts";
 
 /** The verdict on a property of runs, once the graph is complete. */
 export interface RunVerdict {
@@ -11,7 +11,7 @@ export interface RunVerdict {
   readonly verdict: "holds" | "violated" | "unreached";
   /** The run that breaks it. For `alwaysPossible`, a path of one state from which the goal can't be reached. */
   readonly run: Run | null;
-  /** Whether a run without the goal leaves the model, so that it can't be judged. */
+  /** Whether a run that could still break it leaves the model, so that it can't be judged. */
   readonly isBounded: boolean;
 }
 
@@ -20,8 +20,15 @@ export function judgeRuns(graph: Graph, tasks: Tasks, { kind }: GoalProperty, in
   const breaking = breakingRun(graph, tasks, kind, index);
   const run = breaking(true);
   if (run !== null) return { verdict: "violated", run, isBounded: false };
-  const isBounded = graph.isBounded && breaking(false) !== null;
+  const isBounded = isCutShort(graph, kind, index) || (graph.isBounded && breaking(false) !== null);
   return { verdict: graph.isMet(index) ? "holds" : "unreached", run: null, isBounded };
+}
+
+/** Whether the constraint ends a run that could break the property later. Only `eventually` can't, once its goal was met. */
+function isCutShort(graph: Graph, kind: GoalProperty["kind"], index: number): boolean {
+  if (kind !== "eventually" || graph.lacksBeginnings || !graph.isConstrained) return graph.isConstrained;
+  const waiting = waitingStates(graph, index);
+  return graph.cut.words.subarray(0, graph.cut.length).some((state) => isWaiting(waiting, state));
 }
 
 /** Finds a run that breaks the property; with or without heed to the model's bounds, see `findFairRun`. */

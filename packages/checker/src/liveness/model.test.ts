@@ -120,6 +120,40 @@ test("runs that leave the constraint are not judged, and the result says so", as
   expect((await run(counter(2))).properties).toMatchObject([{ verdict: "holds" }, { verdict: "violated" }]);
 });
 
+describe("a constraint that excludes a dead end", () => {
+  const isGoal = ({ at }: { readonly at: string }): boolean => at === "goal";
+  /** The verdicts of `eventually`, `leadsTo` and `alwaysPossible`, with a star if they are bounded. */
+  const verdicts = async (before: string, isCut: boolean): Promise<string> => {
+    const subject = model(
+      { at: value<string>("start") },
+      {
+        initial: () => (before === "nothing" ? [{ at: "start" }, { at: "lost" }] : [{ at: "start" }]),
+        actions: (action) => ({
+          arrive: action(({ at }) => (at === "start" ? { at: "goal" } : undefined)),
+          stray: action(({ at }) => (at === before ? { at: "lost" } : undefined)),
+        }),
+        fairness: "weak",
+        deadlock: "allowed",
+        constraint: ({ at }) => !isCut || at !== "lost",
+        eventually: { once: isGoal },
+        leadsTo: { again: [() => true, isGoal] },
+        alwaysPossible: { open: isGoal },
+      },
+    );
+    const { properties } = await run(subject);
+    return properties.map(({ verdict, isBounded }) => `${verdict}${isBounded === true ? "*" : ""}`).join(" ");
+  };
+
+  test.each([
+    ["start", "violated violated violated", "holds* holds* holds*"],
+    ["nothing", "violated violated violated", "holds* holds* holds*"],
+    ["goal", "holds violated violated", "holds holds* holds*"],
+    ["no state", "holds holds holds", "holds holds holds"],
+  ])("after %s marks the properties whose counterexample it hides", async (before, whole, cut) => {
+    expect([await verdicts(before, false), await verdicts(before, true)]).toEqual([whole, cut]);
+  });
+});
+
 test("an error in a goal is reported with the path to its state", async () => {
   const failing = door({
     fairness: "strong",

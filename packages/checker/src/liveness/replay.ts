@@ -3,24 +3,39 @@ import type { RunProperty, System } from "../engine/system.ts";
 import type { Successor } from "../trace/trace.ts";
 import { judgeValency } from "../valency/judge.ts";
 import { judgeRuns } from "./judge.ts";
+import type { RunVerdict } from "./judge.ts";
 import { RecordedSystem } from "./recorded-system.ts";
 import type { Scope } from "./recorded-system.ts";
 
+/** Runs a part of a replay that is short unless a function of the spec does not return. */
+export type InTime = <T>(work: () => T) => T;
+
+/** The length of such a part of a search. */
+const PART_MILLISECONDS = 500;
+
 /**
- * Whether a trace still breaks a property of runs: whether a run that is fair and stays in its states never meets the goal. For
+ * Judges whether a trace still breaks a property of runs: whether a run that is fair and stays in its states never meets the goal. For
  * `alwaysPossible`, whether the goal can't be reached from its last state. The lemmas of `valency` are about all states, so
  * the whole model is judged again.
  *
  * @param states those of the trace, in order
  */
-export function breaksInRun(system: System, property: RunProperty, states: readonly Successor[]): boolean {
+export function judgeInRun(
+  system: System,
+  property: RunProperty,
+  states: readonly Successor[],
+  inTime: InTime,
+): RunVerdict["verdict"] {
   const recorded = new RecordedSystem(system, { property, ...scopeOf(property, states) });
   const explorer = new Explorer(recorded);
-  while (!explorer.done) explorer.advance(Number.POSITIVE_INFINITY);
+  while (!explorer.done) {
+    inTime(() => explorer.advance(Number.POSITIVE_INFINITY, performance.now() + PART_MILLISECONDS));
+  }
   if (explorer.ending?.type === "failed") throw explorer.ending.error;
   recorded.graph.close();
-  if (property.kind === "valency") return judgeValency(system, recorded.graph, property, 0).verdict === "violated";
-  return judgeRuns(recorded.graph, system.tasks, property, 0).verdict === "violated";
+  if (property.kind === "valency") return judgeValency(system, recorded.graph, property, 0).verdict;
+  // A trace need not have the condition and the goal, if the model has.
+  return judgeRuns(recorded.graph, system.tasks, property, 0).verdict === "violated" ? "violated" : "holds";
 }
 
 function scopeOf({ kind }: RunProperty, states: readonly Successor[]): Omit<Scope, "property"> {

@@ -53,7 +53,10 @@ export class TransitionSink implements Sink {
     this.#follow();
     // The search numbers a state when it finds it, so the graph must do so even if it does not need the transition.
     const target = isFound ? this.#graph.numbers.of(lo, hi) : OUTSIDE;
-    if (action === ABSENT && !isFound) this.#graph.lacksBeginnings = true;
+    if (!isFound) {
+      if (action === ABSENT) this.#graph.lacksBeginnings = true;
+      else this.#graph.addCut();
+    }
     if (!this.#records) return isFound;
     const { from, tasks } = this.#system;
     const changes = this.#timers.allow(action, detail);

@@ -12,6 +12,10 @@ export interface Waiting {
 export const CONDITION = -1;
 const UNREACHED = -2;
 
+export function isWaiting({ before }: Waiting, state: number): boolean {
+  return before[state] !== UNREACHED;
+}
+
 /** Finds the states in which a run waits for the goal of a property. */
 export function waitingStates(graph: Graph, property: number): Waiting {
   const { size, levels } = graph;

@@ -25,6 +25,8 @@ interface Graph<View> {
   readonly views: readonly View[];
   readonly initial: number;
   readonly edges: readonly (readonly Edge[])[];
+  /** The states with a successor that the constraint excludes, and -1 if it excludes an initial state. */
+  readonly cut: readonly number[];
 }
 
 /** The most strongly fair tasks: each doubles the number of cases. */
@@ -38,7 +40,7 @@ export function naiveRuns<S, View>(system: NaiveSystem<S, View>, most: number): 
   const graph = graphOf(system, most);
   if (graph === null) return null;
   const { eventually = {}, leadsTo = {}, alwaysPossible = {} } = system.properties;
-  const { views, initial, edges } = graph;
+  const { views, initial, edges, cut } = graph;
   const strong = edges.flat().flatMap(({ task }) => (task?.isStrong === true ? [task.name] : []));
   if (new Set(strong).size > STRONG_MAX) return null;
   const isBounded = edges.flat().some(({ to }) => to < 0);
@@ -47,15 +49,23 @@ export function naiveRuns<S, View>(system: NaiveSystem<S, View>, most: number): 
     when: readonly boolean[],
     goal: readonly boolean[],
     isBroken: (heeds: boolean) => boolean,
+    isCut: boolean = cut.length > 0,
   ): NaiveRunResult => {
     if (isBroken(true)) return { name, verdict: "violated", isBounded: false };
     const says = when.includes(true) && goal.includes(true);
-    return { name, verdict: says ? "holds" : "unreached", isBounded: isBounded && isBroken(false) };
+    return { name, verdict: says ? "holds" : "unreached", isBounded: isCut || (isBounded && isBroken(false)) };
   };
-  const isEndless = (name: string, when: readonly boolean[], goal: readonly boolean[]): NaiveRunResult => {
+  /** @param isOnce whether a run that has met the goal is done */
+  const isEndless = (
+    name: string,
+    when: readonly boolean[],
+    goal: readonly boolean[],
+    isOnce: boolean,
+  ): NaiveRunResult => {
     const roots = [...views.keys()].filter((state) => when[state] === true && goal[state] === false);
     const waiting = reachable(edges, roots, (state) => goal[state] === false);
-    return judge(name, when, goal, (heeds) => hasFairRun(heeds ? edges : withoutBounds(edges), waiting));
+    const isCut = cut.some((state) => !isOnce || state < 0 || waiting.has(state));
+    return judge(name, when, goal, (heeds) => hasFairRun(heeds ? edges : withoutBounds(edges), waiting), isCut);
   };
   return [
     ...Object.entries(eventually).map(([name, holds]) =>
@@ -63,9 +73,12 @@ export function naiveRuns<S, View>(system: NaiveSystem<S, View>, most: number): 
         name,
         views.map((_, state) => state < initial),
         views.map(holds),
+        true,
       ),
     ),
-    ...Object.entries(leadsTo).map(([name, [when, holds]]) => isEndless(name, views.map(when), views.map(holds))),
+    ...Object.entries(leadsTo).map(([name, [when, holds]]) =>
+      isEndless(name, views.map(when), views.map(holds), false),
+    ),
     ...Object.entries(alwaysPossible).map(([name, holds]) => {
       const goal = views.map((view) => holds(view));
       const isLost = (heeds: boolean): boolean =>
@@ -89,20 +102,19 @@ function graphOf<S, View>(system: NaiveSystem<S, View>, most: number): Graph<Vie
     numbers.set(encode(state), known);
     return known;
   };
-  for (const state of system.initial()) numberOf(state);
+  const cut = system.initial().map(numberOf).includes(-1) ? [-1] : [];
   const initial = states.length;
   const edges: Edge[][] = [];
   for (const state of states) {
     if (states.length > most) return null;
     const changing = system.successors(state).filter((next) => encode(next.state) !== encode(state));
     const held = system.heldBack?.(state) ?? [];
-    edges.push([
-      ...changing.map(({ state: next, task }) => ({ to: numberOf(next), task })),
-      ...held.map((task) => ({ to: -1, task })),
-    ]);
+    const taken = changing.map(({ state: next, task }) => ({ to: numberOf(next), task }));
+    if (taken.some(({ to }) => to < 0)) cut.push(edges.length);
+    edges.push([...taken, ...held.map((task) => ({ to: -1, task }))]);
   }
   if (states.length === 0) return null;
-  return { views: states.map((state) => system.view(state)), initial, edges };
+  return { views: states.map((state) => system.view(state)), initial, edges, cut };
 }
 
 /** The same transitions, but those that lead out of the model owe nothing. */

@@ -58,6 +58,20 @@ test("a deadlock is none any more once a quiescent property describes how runs e
   expect(replay(systemOf(ending), trace, property).verdict).toBe("holds");
 });
 
+test.each<readonly [string, Changes, number, string]>([
+  ["always", { bound: 2 }, 1, "diverged"],
+  ["always", { bound: 2 }, 2, "violated"],
+  ["step", { by: 2, stride: 2 }, 0, "diverged"],
+  ["step", { by: 2, stride: 2 }, 2, "violated"],
+  ["deadlock", {}, 3, "diverged"],
+])("%s in %o: with a constraint against %i, a search and the replay agree", async (_, changes, excluded, verdict) => {
+  const { trace, ...property } = await violationOf(changes);
+  const { options, ...rest } = counter(changes);
+  const constrained: Model = { ...rest, options: { ...options, constraint: ({ n }) => n !== excluded } };
+  expect(replay(systemOf(constrained), trace, property).verdict).toBe(verdict);
+  if (excluded > 0) expect((await run(constrained)).verdict === "violated").toBe(verdict === "violated");
+});
+
 const small = { bound: 2 };
 const short = { by: 2, stride: 2 };
 

@@ -2,7 +2,8 @@
 
 import { Quiescence } from "../engine/quiescence.ts";
 import type { Predicate, System } from "../engine/system.ts";
-import { breaksInRun } from "../liveness/replay.ts";
+import { judgeInRun } from "../liveness/replay.ts";
+import type { InTime } from "../liveness/replay.ts";
 import { isAboutRuns } from "../properties.ts";
 import type { Misfit } from "../refinement/abstract-model.ts";
 import { encode } from "../values/encode.ts";
@@ -14,36 +15,56 @@ export type ReplayResult =
   | { readonly verdict: "holds"; readonly trace: Trace }
   /** `misfit`: for a refinement, the last step as the abstract model sees it. */
   | { readonly verdict: "violated"; readonly trace: Trace; readonly misfit?: Misfit }
-  /** The system can't follow the trace: an action is impossible or leads elsewhere, or the property does not exist. */
+  /** The system can't follow the trace: an action is impossible or leads elsewhere, or the property does not exist or says nothing. */
   | { readonly verdict: "diverged"; readonly trace: Trace; readonly reason: string; readonly isClaimed: boolean };
 
+type Claim = { readonly property: string; readonly kind: string };
+
 /** Follows `trace` through `system`, and checks whether `property` still breaks at its end. */
-export function replay(
+export function replay(system: System, trace: Trace, property: Claim, inTime: InTime = (work) => work()): ReplayResult {
+  if (!isClaimed(system, property)) {
+    return { verdict: "diverged", trace: [], reason: `there is no property ${property.property}.`, isClaimed: false };
+  }
+  const { states, reason } = inTime(() => followAll(system, trace, property));
+  const followed = trace.slice(0, states.length).map(({ action, state }) => ({ action, state }));
+  if (reason !== null) return { verdict: "diverged", trace: followed, reason, isClaimed: true };
+  if (property.kind === "refines") return inTime(() => refined(system, property.property, followed));
+  const run = system.runs.find(({ name, kind }) => name === property.property && kind === property.kind);
+  if (run === undefined)
+    return { verdict: inTime(() => breaks(system, property)) ? "violated" : "holds", trace: followed };
+  const verdict = judgeInRun(system, run, states, inTime);
+  if (verdict !== "unreached") return { verdict, trace: followed };
+  return {
+    verdict: "diverged",
+    trace: followed,
+    reason: "there are no two decisions to choose from.",
+    isClaimed: true,
+  };
+}
+
+/** The kinds of properties that a search also checks in a state that the constraint excludes, or on the way to it. */
+const CHECKED_BEYOND: ReadonlySet<string> = new Set(["always", "step", "refines"]);
+
+/** The states of the trace as far as the system can follow it, and the reason if that is not to its end. */
+function followAll(
   system: System,
   trace: Trace,
-  property: { readonly property: string; readonly kind: string },
-): ReplayResult {
-  const followed: TraceStep[] = [];
+  { kind }: Claim,
+): { readonly states: readonly Successor[]; readonly reason: string | null } {
   const states: Successor[] = [];
-  if (!isClaimed(system, property)) {
-    const reason = `there is no property ${property.property}.`;
-    return { verdict: "diverged", trace: followed, reason, isClaimed: false };
-  }
   for (const [index, step] of trace.entries()) {
     const found = follow(system, step, index === 0);
-    if (typeof found === "string")
-      return { verdict: "diverged", trace: followed, reason: `step ${index + 1}, ${found}`, isClaimed: true };
-    followed.push({ action: step.action, state: step.state });
+    if (typeof found === "string") return { states, reason: `step ${index + 1}, ${found}` };
     states.push(found);
-    const last = index === trace.length - 1;
-    if (last) Object.assign(system.to, { words: found.words, at: 0, length: found.length });
-    if (last && (property.kind === "step" || property.kind === "refines")) break;
+    const isLast = index === trace.length - 1;
+    Object.assign(system.to, { words: found.words, at: 0, length: found.length });
+    if (!(isLast && CHECKED_BEYOND.has(kind)) && system.constraint?.test() === false) {
+      return { states, reason: `the constraint now excludes state ${index + 1}.` };
+    }
+    if (isLast && (kind === "step" || kind === "refines")) break;
     enter(system, found);
   }
-  if (property.kind === "refines") return refined(system, property.property, followed);
-  const run = system.runs.find(({ name, kind }) => name === property.property && kind === property.kind);
-  const isBroken = run === undefined ? breaks(system, property) : breaksInRun(system, run, states);
-  return { verdict: isBroken ? "violated" : "holds", trace: followed };
+  return { states, reason: null };
 }
 
 /** Whether the last step, or the initial state if there is no other, still breaks a refinement. */
@@ -58,10 +79,7 @@ function refined(system: System, name: string, trace: Trace): ReplayResult {
 }
 
 /** Whether the system still has the property, by its name and kind. */
-export function isClaimed(
-  system: System,
-  { property, kind }: { readonly property: string; readonly kind: string },
-): boolean {
+export function isClaimed(system: System, { property, kind }: Claim): boolean {
   if (kind === "deadlock") return system.deadlock === "forbidden";
   if (isAboutRuns(kind)) return system.runs.some((run) => run.name === property && run.kind === kind);
   return predicatesOf(system, kind).some(({ name }) => name === property);
@@ -80,7 +98,7 @@ function follow(system: System, { action, state }: TraceStep, initial: boolean):
   return same ?? `${what}, now leads to another state.`;
 }
 
-function breaks(system: System, { property, kind }: { readonly property: string; readonly kind: string }): boolean {
+function breaks(system: System, { property, kind }: Claim): boolean {
   // As in a search, `quiescent` properties decide whether a state without successors is a proper end.
   if (kind === "deadlock") return system.quiescent.length === 0 && successorsOf(system, false).length === 0;
   if (kind === "quiescent" && !new Quiescence(system).isHere()) return false;

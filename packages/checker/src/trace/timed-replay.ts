@@ -3,7 +3,6 @@
 import { CALL_MILLISECONDS_MAX, returnsWithin } from "../call-timeout.ts";
 import type { System } from "../engine/system.ts";
 import { EXIT, UserError } from "../exit.ts";
-import { isAboutRuns } from "../properties.ts";
 import { lastCall } from "../values/purity.ts";
 import type { TraceOrigin } from "./itf.ts";
 import { replay } from "./replay.ts";
@@ -20,13 +19,11 @@ export function replayInTime(
   origin: Pick<TraceOrigin, "spec" | "property" | "kind">,
   callMilliseconds: number = CALL_MILLISECONDS_MAX,
 ): ReplayResult {
-  // That may take a search of any length.
-  if (isAboutRuns(origin.kind)) return replay(system, trace, origin);
-  const results: ReplayResult[] = [];
   const milliseconds = callMilliseconds + trace.length * STEP_MILLISECONDS;
-  returnsWithin(milliseconds, () => results.push(replay(system, trace, origin)));
-  const [result] = results;
-  if (result !== undefined) return result;
-  const seconds = Math.round((performance.now() - lastCall.at) / 1000);
-  throw new UserError(EXIT.evaluation, `${origin.spec}: ${lastCall.name} has not returned for ${seconds} s.`);
+  return replay(system, trace, origin, <T>(work: () => T): T => {
+    const results: T[] = [];
+    if (returnsWithin(milliseconds, () => results.push(work()))) return results[0] as T;
+    const seconds = Math.round((performance.now() - lastCall.at) / 1000);
+    throw new UserError(EXIT.evaluation, `${origin.spec}: ${lastCall.name} has not returned for ${seconds} s.`);
+  });
 }

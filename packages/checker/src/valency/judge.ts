@@ -56,7 +56,9 @@ export function judgeValency(
     return { verdict: "unreached", isBounded: mayBeMore, labels, broken: null };
   }
   const { found, isBounded } = findSettling(graph, events.list.words, bits);
-  return found === null ? { verdict: "holds", isBounded, labels, broken: null } : broken(found);
+  if (found !== null) return broken(found);
+  // Lemma 3 is also about the bivalent states that the constraint excludes.
+  return { verdict: "holds", isBounded: isBounded || graph.isConstrained, labels, broken: null };
 }
 
 function recordOf(graph: Graph, index: number): { readonly events: Events; readonly decided: Int32Array } {

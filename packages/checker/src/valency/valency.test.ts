@@ -175,3 +175,31 @@ test("a counterexample that ends in a state without successors still breaks when
   expect(trace.at(-1)?.state).toEqual({ outcome: "stuck" });
   expect(replay(systemOf(stuck), trace, { property: "bivalence", kind: "valency" }).verdict).toBe("violated");
 });
+
+test("Lemma 3 is marked as bounded if the constraint excludes a state, which may break it", async () => {
+  const coin = (isCut: boolean) =>
+    model(
+      { at: value<string>("open"), side: value<number>(0) },
+      {
+        actions: (action) => ({
+          step: action({ who: ["ada", "bob"] }, ({ at, side }, { who }) => {
+            if (at === "open") return [{ side: 1 - side }, { at: who === "ada" ? `${side}` : "last" }];
+            return at === "last" ? { at: who === "ada" ? "0" : "1" } : undefined;
+          }),
+        }),
+        deadlock: "allowed",
+        constraint: ({ at }) => !isCut || at !== "last",
+        valency: { bivalence: { process: "who", decisions: ({ at }) => (at.length === 1 ? [at] : []) } },
+      },
+    );
+  expect((await run(coin(false))).properties).toMatchObject([{ verdict: "violated" }]);
+  expect((await run(coin(true))).properties).toMatchObject([{ verdict: "holds", isBounded: true }]);
+});
+
+test("a replay does not say that valency holds if only one decision is left", async () => {
+  const claim = { winner: { ...winners, process: "who" } };
+  const [property] = (await run(race(claim))).properties;
+  const single = race({ winner: { process: "who", decisions: () => ["ada"] } });
+  const again = replay(systemOf(single), property?.trace ?? [], { property: "winner", kind: "valency" });
+  expect(again).toMatchObject({ verdict: "diverged", reason: "there are no two decisions to choose from." });
+});
