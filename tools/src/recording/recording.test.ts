@@ -184,7 +184,7 @@ describe("a changed field", () => {
     const [kind, rule, message] = await deviation();
     expect([kind, rule]).toEqual(["network", "notSent"]);
     expect(message).toMatch(
-      /^node n3, n3.ndjson line \d+, step \d+: it received requestVote from n1, which never sent it$/,
+      /^node n3, n3.ndjson line \d+, step \d+: it received requestVote from n1, which never sent it, unless /,
     );
   });
 

@@ -3,7 +3,7 @@
 import type { NodeId, Signature } from "@quorate/core";
 import type { NodeView } from "../cluster/cluster.ts";
 import { EvaluationError } from "../values/purity.ts";
-import { Deviation } from "./deviation.ts";
+import { Deviation, RecordingError } from "./deviation.ts";
 import type { Place } from "./deviation.ts";
 import type { NodeFiles } from "./files.ts";
 import type { RecentEvents } from "./recent-events.ts";
@@ -31,7 +31,7 @@ export type RecordingResult = {
  * Checks the recordings up to the first error.
  *
  * @param recent gets all events, to draw the last of them
- * @throws RecordingError if one can't be read, EvaluationError if the protocol or a property throws
+ * @throws RecordingError if one can't be read or no node runs in them, EvaluationError if the protocol or a property throws
  */
 export async function checkRecordings(
   files: readonly NodeFiles[],
@@ -63,6 +63,9 @@ export async function checkRecordings(
   } catch (error) {
     if (!(error instanceof Deviation)) throw error;
     deviation = error;
+  }
+  if (!hasMore && merge.nodes.every(({ notes }) => notes.lives === 0)) {
+    throw new RecordingError("There is nothing to check: the recordings end before any node has started.");
   }
   const hasUnknown = merge.notes.fromUnknown > 0;
   const sound = hasMore ? "interrupted" : hasUnknown ? "incomplete" : "holds";

@@ -41,6 +41,11 @@ export class RecordingError extends Error {
   override readonly name = "RecordingError";
 }
 
+/** The error for a damaged line. */
+export function notARecord(file: string, line: number, reason: string): RecordingError {
+  return new RecordingError(`${file} line ${line} is not a record of a recording: ${reason}`);
+}
+
 export function placeText({ node, file, line, life, step }: Place): string {
   const where = `node ${node}, ${file} line ${line}, ${life === 1 ? "" : `life ${life}, `}`;
   return `${where}${step === null || step === 0 ? "the start" : `step ${step}`}`;

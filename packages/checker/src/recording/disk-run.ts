@@ -123,7 +123,9 @@ export class DiskRun {
       throw new Deviation("shell", "lostWrite", place, reason);
     }
     if (isTorn) return false;
-    const reason = `it begins with a durable state that no step of the previous life has returned since step ${flushed.n}, whose state was on disk`;
+    const reason =
+      `it begins with a durable state that no step of the previous life has returned since step ${flushed.n}, whose ` +
+      "state was on disk: the disk was changed, or the node ran without --record in between";
     throw new Deviation("shell", "otherDisk", place, reason);
   }
 

@@ -1,13 +1,14 @@
 /** Finds and reads recording files, by node and in the order in which they were written. */
 
-import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, statSync } from "node:fs";
+import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import type { NodeId } from "@quorate/core";
 import type { HeaderRecord, NodeRecord } from "@quorate/core/recording";
+import * as z from "zod";
 import { explainManifestError } from "../catalog/explain.ts";
-import { RecordingError } from "./deviation.ts";
+import { notARecord, RecordingError } from "./deviation.ts";
 import { linesOf } from "./lines.ts";
-import { recordingRecord } from "./schema.ts";
+import { faultsOf, recordingRecord } from "./schema.ts";
 
 export type RecordingFile = { readonly path: string; readonly header: HeaderRecord };
 
@@ -25,10 +26,10 @@ export type Located = { readonly record: NodeRecord; readonly path: string; read
 /**
  * The files that the words of the command line name; `FILE` also includes `FILE.1`, `FILE.2` and so on.
  *
- * @throws RecordingError if one is missing or is not a recording, or if there are gaps between them
+ * @throws RecordingError if one is missing or is not a recording, if all are empty, or if there are gaps between them
  */
 export function nodeFiles(words: readonly string[]): readonly NodeFiles[] {
-  const paths = [...new Set(words.flatMap(withParts))];
+  const paths = withoutRepeats(words.flatMap(withParts));
   const byNode = new Map<NodeId, RecordingFile[]>();
   const lost = new Set<string>();
   for (const path of paths) {
@@ -40,6 +41,9 @@ export function nodeFiles(words: readonly string[]): readonly NodeFiles[] {
     const files = byNode.get(header.node) ?? [];
     files.push({ path, header });
     byNode.set(header.node, files);
+  }
+  if (byNode.size === 0 && paths.length > 0) {
+    throw new RecordingError(`There is nothing to check: there are no records in ${paths.join(", ")}.`);
   }
   const all = [...byNode].map(([node, files]) => {
     const hasLostLife = files.some(({ path }) => lost.has(stemOf(path)));
@@ -97,27 +101,56 @@ function withParts(word: string): readonly string[] {
   return [word, ...parts.map((part) => join(dirname(word), part))];
 }
 
-/** The common name of one node's files: `FILE` for `FILE.1`. */
-function stemOf(path: string): string {
-  return path.replace(/\.[1-9]\d*$/, "");
+/** Each file once, under the first of its names. */
+function withoutRepeats(paths: readonly string[]): readonly string[] {
+  const names = new Map<string, string>();
+  for (const path of paths) {
+    const full = fullPath(path);
+    if (!names.has(full)) names.set(full, path);
+  }
+  return [...names.values()];
 }
 
-/** Null for a file without a complete line. */
+/** The same path for `./x`, `x` and `link/x`. The file's own name stays, since it shows which files belong together. */
+function fullPath(path: string): string {
+  return join(realpathSync(dirname(path)), basename(path));
+}
+
+/** The common name of one node's files: `FILE` for `FILE.1`. */
+function stemOf(path: string): string {
+  return fullPath(path).replace(/\.[1-9]\d*$/, "");
+}
+
+/** Null if the node was killed before the header was complete. */
 function headerOf(path: string): HeaderRecord | null {
-  for (const { record } of recordsOf(path)) {
-    if (record.type === "header") return record;
+  for (const { text, number, isWhole } of linesOf(path)) {
+    if (!isWhole && mayBeginHeader(text)) return null;
+    const record = isWhole ? parseRecord(path, number, text) : null;
+    if (record?.type === "header") return record;
     throw new RecordingError(
-      `${path} is not a recording: it does not begin with a header. A node writes one with --recording.`,
+      `${path} is not a recording: it does not begin with a header. A node writes one with --record.`,
     );
   }
   return null;
+}
+
+/** Other programs may write the fields of a header in another order. */
+const HEADER_BEGINNINGS: readonly string[] = [
+  '{"type":"header"',
+  ...["format", "digest", "protocol", "cluster", "node", "config", "life", "part"].map((field) => `{"${field}":`),
+];
+
+function mayBeginHeader(text: string): boolean {
+  const dense = text.replace(/\s/g, "");
+  return HEADER_BEGINNINGS.some((beginning) => beginning.startsWith(dense) || dense.startsWith(beginning));
 }
 
 function parseRecord(path: string, line: number, text: string): NodeRecord {
   try {
     return recordingRecord.parse(JSON.parse(text));
   } catch (error) {
-    throw new RecordingError(`${path} line ${line} is not a record of a recording: ${explainManifestError(error)}`);
+    const fault = error instanceof z.ZodError ? new z.ZodError(faultsOf(error.issues)) : error;
+    throw notARecord(path, line, explainManifestError(fault));
   }
 }
 

@@ -1,7 +1,7 @@
 /** Replays one life of a node: gives the same inputs to core's protocol. */
 
 import type { Effect, Input, NodeId, Output, Plain, Protocol, Signature, State, Step } from "@quorate/core";
-import { changesOf, effectRecord, fromJson } from "@quorate/core/recording";
+import { changesOf, effectRecord } from "@quorate/core/recording";
 import type {
   Changes,
   Digester,
@@ -21,6 +21,7 @@ import { DiskRun } from "./disk-run.ts";
 import type { Earlier } from "./disk-run.ts";
 import { Leaving } from "./leaving.ts";
 import type { Received } from "./node-run.ts";
+import { valueAt } from "./values.ts";
 
 export type Replayed = {
   readonly protocol: Protocol<Signature>;
@@ -53,9 +54,9 @@ export class Life {
 
   /** A life whose recording begins after some step. */
   static resumed(replayed: Replayed, record: ResumeRecord, place: Place): Life {
-    const state = fromJson(record.state) as State<Signature>;
+    const state = valueAt(record.state, "state", place) as State<Signature>;
     const durables = record.durables.map(({ n, durable }) => {
-      return { n, durable: durable === null ? state.durable : fromJson(durable.value) };
+      return { n, durable: durable === null ? state.durable : valueAt(durable.value, "durables", place) };
     });
     const disk = DiskRun.resumed(replayed.digester, durables, record.flushed, state.durable, place.life);
     const leaving = new Leaving(record.n + 1, disk.flushedVersion);
@@ -161,10 +162,12 @@ export class Life {
   #input(record: InputRecord, received: Received | null, place: Place): Input<Signature> {
     if (record.type !== "persisted") this.disk.demandTold(place);
     switch (record.type) {
-      case "receive":
-        return { type: "receive", from: record.from, message: tagged(received?.message ?? fromJson(record.message)) };
+      case "receive": {
+        const message = received?.message ?? valueAt(record.message, "input.message", place);
+        return { type: "receive", from: record.from, message: tagged(message) };
+      }
       case "request":
-        return { type: "request", request: tagged(fromJson(record.request)) };
+        return { type: "request", request: tagged(valueAt(record.request, "input.request", place)) };
       case "timeout":
         if (!this.#timers.delete(record.timer)) {
           const reason = `the timer ${record.timer} fired, but was not running: no step has set it since it last fired or was cleared`;
@@ -227,7 +230,8 @@ export class Life {
   }
 }
 
-function evaluate<T>(place: Place, what: string, call: () => T): T {
+/** Calls a function of the protocol. @throws EvaluationError with the place, if it throws */
+export function evaluate<T>(place: Place, what: string, call: () => T): T {
   try {
     return call();
   } catch (error) {

@@ -159,7 +159,7 @@ export class Merge {
         "network",
         "notSent",
         run.place,
-        `it received ${typeOf(message)} from ${from}, which never sent it`,
+        `it received ${typeOf(message)} from ${from}, which never sent it, unless ${from} also ran without --record or one of its files is missing`,
       );
     }
   }

@@ -1,15 +1,15 @@
 /** Replays a node's lives, record by record. */
 
 import type { Input, NodeId, Plain, Protocol, Signature } from "@quorate/core";
-import { fromJson } from "@quorate/core/recording";
 import type { Digester, EndRecord, HeaderRecord, StartRecord } from "@quorate/core/recording";
 import type { NodeView } from "../cluster/cluster.ts";
 import { Deviation, RecordingError } from "./deviation.ts";
 import type { Place } from "./deviation.ts";
 import { recordsOf } from "./files.ts";
 import type { Located, NodeFiles } from "./files.ts";
-import { Life } from "./life.ts";
+import { evaluate, Life } from "./life.ts";
 import type { RecordedEvent } from "./recording-spec.ts";
+import { valueAt } from "./values.ts";
 
 /** A record's result, for the merge of all nodes. */
 export type Happened =
@@ -89,7 +89,7 @@ export class NodeRun {
   get receives(): Received | null {
     const record = this.#next?.record;
     if (record?.type !== "step" || record.input.type !== "receive") return null;
-    this.#received ??= { from: record.input.from, message: fromJson(record.input.message) };
+    this.#received ??= { from: record.input.from, message: valueAt(record.input.message, "input.message", this.place) };
     return this.#received;
   }
 
@@ -149,10 +149,11 @@ export class NodeRun {
 
   #begin(header: HeaderRecord, path: string, place: Place): Happened {
     const before = this.#header;
+    const configBefore = this.#config;
     const end = this.#end;
     this.#path = path;
     this.#header = header;
-    this.#config = fromJson(header.config);
+    this.#config = valueAt(header.config, "config", place);
     this.#end = null;
     if (before === null) {
       this.notes.isPartial = header.life > 1 || header.part > 1;
@@ -169,17 +170,18 @@ export class NodeRun {
         `${path} continues life ${header.life} of node ${place.node}, but the file before it is incomplete.`,
       );
     }
-    const [one, other] = [fromJson(before.config), this.#config].map((config) => this.#digester.digest(config));
+    const [one, other] = [configBefore, this.#config].map((config) => this.#digester.digest(config));
     if (one !== other) throw new RecordingError(`${path} has another configuration than the file before it.`);
     return { type: "nothing" };
   }
 
   #start(record: StartRecord, place: Place): Happened {
     const { protocol, config } = this.#replayed();
-    const initial = protocol.initial(config);
-    const durable = record.durable === null ? initial : fromJson(record.durable.value);
+    const initial = evaluate(place, "the disk of a new node", () => protocol.initial(config));
+    const durable = record.durable === null ? initial : valueAt(record.durable.value, "durable", place);
     const before = this.#ended;
-    if (before === null && place.life > 1) this.notes.isPartial = true;
+    // Only recorded lives are numbered, so a node that has run before may begin life 1 with a used disk.
+    if (before === null && (place.life > 1 || record.durable !== null)) this.notes.isPartial = true;
     if (before !== null && !before.disk.demandNotLost(durable, this.#wasTorn, place)) this.notes.begunAfterTear += 1;
     const earlier = before === null ? new Map() : before.disk.earlierThan(durable);
     this.notes.lives += 1;

@@ -6,7 +6,7 @@ import type { Json, NodeRecord } from "@quorate/core/recording";
 import * as z from "zod";
 
 /** The result of `JSON.parse` is valid JSON. */
-const json = z.custom<Json>((value) => value !== undefined);
+const json = z.custom<Json>((value) => value !== undefined, "Invalid input: expected a value");
 const natural = z.int().nonnegative();
 const node = z.string().transform(nodeId);
 const value = z.strictObject({ value: json }).nullable();
@@ -51,7 +51,7 @@ export const recordingRecord: z.ZodType<NodeRecord> = z.union([
   z.strictObject({
     type: z.literal("resume"),
     n: natural,
-    state: json,
+    state: z.strictObject({ durable: json, volatile: json }),
     timers: z.array(z.string()),
     durables: z.array(z.strictObject({ n: natural, durable: value })),
     flushed: natural,
@@ -74,3 +74,17 @@ export const recordingRecord: z.ZodType<NodeRecord> = z.union([
     error: z.string().nullable(),
   }),
 ]);
+
+/**
+ * The faults of a record, each with its field. Where no form of a union fits, zod says only that. The form that was meant is the
+ * one of the same `type` with the fewest faults.
+ */
+export function faultsOf(issues: readonly z.core.$ZodIssue[]): z.core.$ZodIssue[] {
+  return issues.flatMap((issue): z.core.$ZodIssue[] => {
+    if (issue.code !== "invalid_union" || issue.errors.length === 0) return [issue];
+    const ofType = issue.errors.filter((faults) => !faults.some(({ path }) => path[0] === "type"));
+    const [meant] = ofType.toSorted((a, b) => a.length - b.length);
+    if (meant === undefined) return [{ ...issue, path: [...issue.path, "type"], message: "Missing or unknown" }];
+    return faultsOf(meant).map((fault) => ({ ...fault, path: [...issue.path, ...fault.path] }));
+  });
+}
