@@ -3,10 +3,11 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import type { SpecFiles } from "../catalog/catalog.ts";
 import { model, value } from "../model/model.ts";
+import type { Mutant } from "../mutants/mutant.ts";
 import { run } from "../run.ts";
 import { spec } from "../spec.ts";
 import type { ParameterValues } from "../spec.ts";
-import { countsOf, doJob, withOnly } from "./jobs.ts";
+import { catchOf, countsOf, doJob, withOnly } from "./jobs.ts";
 
 const folder = join(dirname(fileURLToPath(import.meta.url)), "../cli/fixtures");
 
@@ -17,18 +18,20 @@ const files: SpecFiles = {
   mutantsFile: join(folder, "mutants.ts"),
 };
 
+const TOO_FAR: Mutant = {
+  id: "too-far",
+  about: "It counts one too far.",
+  source: "made up",
+  file: "counter.ts",
+  find: "counter < max ?",
+  replace: "counter <= max ?",
+  parameters: {},
+  property: "isSmall",
+};
+
 /** Lets the counter count one too far, and returns whether `isSmall` breaks as soon without that edit. */
 async function breaksUnedited(parameters: ParameterValues): Promise<boolean> {
-  const mutant = {
-    id: "too-far",
-    about: "It counts one too far.",
-    source: "made up",
-    file: "counter.ts",
-    find: "counter < max ?",
-    replace: "counter <= max ?",
-    parameters,
-    property: "isSmall",
-  };
+  const mutant = { ...TOO_FAR, parameters };
   const job = await doJob({ type: "mutant", files, mutant }, () => {});
   expect(job.result.verdict).toBe("violated");
   return job.breaksUnedited;
@@ -60,3 +63,19 @@ test("a search for deadlocks alone accepts the ends that a quiescent property de
     (await run(withOnly(whole, "deadlock").build({}))).verdict;
   expect([await verdictOf(ending({})), await verdictOf(ending({ done: () => false }))]).toEqual(["violated", "holds"]);
 });
+
+test.each(["ends", "deadlock"])(
+  "a mutant of deadlock is not caught because the quiescent property %s is unreached",
+  async (name) => {
+    const endless = spec({
+      about: "It never ends.",
+      build: () =>
+        model(
+          { n: value<number>(0) },
+          { actions: (action) => ({ flip: action(({ n }) => ({ n: 1 - n })) }), quiescent: { [name]: () => true } },
+        ),
+    });
+    const result = await run(withOnly(endless, "deadlock").build({}));
+    expect(catchOf({ ...TOO_FAR, property: "deadlock" }, result)).toBeNull();
+  },
+);

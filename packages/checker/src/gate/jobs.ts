@@ -12,7 +12,7 @@ import type { Linker } from "../mutants/linker.ts";
 import type { Mutant } from "../mutants/mutant.ts";
 import type { Expectation } from "../manifest.ts";
 import { isAboutRuns } from "../properties.ts";
-import type { Progress, RunLimits, RunResult } from "../run.ts";
+import type { Progress, PropertyResult, RunLimits, RunResult } from "../run.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
 import type { Trace } from "../trace/trace.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -105,11 +105,15 @@ export function catchOf({ property }: Mutant, result: RunResult): Catch | null {
   if (property === TOTALITY && failure !== null) {
     return { text: `${TOTALITY}, a step throws`, trace: failure.trace, isUnreached: false, isOfRuns: false };
   }
-  const caught = result.properties.find(({ verdict }) => verdict === "violated" || verdict === "unreached");
+  const caught = resultOfOnly(result, property).properties.find(isBroken);
   if (caught === undefined) return null;
   const isUnreached = caught.verdict === "unreached";
   const text = isUnreached ? `${caught.name}, never reached` : caught.name;
   return { text, trace: caught.trace, isUnreached, isOfRuns: isAboutRuns(caught.kind) };
+}
+
+function isBroken({ verdict }: PropertyResult): boolean {
+  return verdict === "violated" || verdict === "unreached";
 }
 
 /** The gate reports no warnings. */
@@ -149,7 +153,8 @@ export async function doJob(
   const { parameters } = setting(original, null, jobTitle(job), mutant.parameters);
   const whole = await loadMutantSpec(job.files, mutant, linker, edited);
   const spec = withOnly(whole, mutant.property);
-  const result = await runSpec(jobTitle(job), spec, parameters, LIMITS, { onProgress, engines });
+  const found = await runSpec(jobTitle(job), spec, parameters, LIMITS, { onProgress, engines });
+  const result = resultOfOnly(found, mutant.property);
   const isChecked = mutant.property === TOTALITY || result.properties.some(({ name }) => name === mutant.property);
   if (!isChecked && result.failure === null) {
     const absence = absenceText(whole.build(parameters), mutant.property);
@@ -210,6 +215,15 @@ export function withOnly(spec: Spec, property: string): Spec {
       return { ...subject, options: { ...subject.options, ...options } } as ReturnType<Spec["build"]>;
     },
   };
+}
+
+/** The result of a run of `withOnly`, without the stand-ins for `quiescent` properties: it is not a fault if they are unreached. */
+export function resultOfOnly(result: RunResult, property: string): RunResult {
+  const properties = result.properties.filter(({ name, kind }) => {
+    return name === property && !(property === "deadlock" && kind === "quiescent");
+  });
+  const holds = result.verdict === "violated" && !properties.some(isBroken);
+  return { ...result, properties, verdict: holds ? "holds" : result.verdict };
 }
 
 /** If a spec has `quiescent` properties, a state without successors is not a deadlock. So they stay, and always hold. */

@@ -150,3 +150,15 @@ test("a wrong argument is explained", async () => {
     "toHold(...) has no option stateMax. Did you mean statesMax?",
   );
 });
+
+test("a spec that never ends has no deadlock, although its quiescent property is unreached", async () => {
+  const endless = spec({
+    about: "It never ends.",
+    build: () =>
+      model(
+        { n: value<number>(0) },
+        { actions: (action) => ({ flip: action(({ n }) => ({ n: 1 - n })) }), quiescent: { ends: () => true } },
+      ),
+  });
+  await expect(endless).toHold({ property: "deadlock" });
+});

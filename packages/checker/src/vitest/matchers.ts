@@ -6,7 +6,7 @@ import type { System } from "../engine/system.ts";
 import { judge, reasonOf } from "../expectation.ts";
 import { EXIT } from "../exit.ts";
 import { setting } from "../catalog/settings.ts";
-import { withOnly } from "../gate/jobs.ts";
+import { resultOfOnly, withOnly } from "../gate/jobs.ts";
 import type { Model } from "../model/model.ts";
 import { anything, fields, list, text } from "../options.ts";
 import { isAboutRuns, levelsTo } from "../properties.ts";
@@ -65,7 +65,8 @@ export async function toHold(received: unknown, options: HoldOptions = {}): Prom
   checkHoldOptions(options, "toHold(...)");
   const { parameters = {}, property, ...limits } = options;
   const { spec, values } = subjectOf(received, parameters);
-  const result = await runSpec("the spec", property === undefined ? spec : withOnly(spec, property), values, limits);
+  const found = await runSpec("the spec", property === undefined ? spec : withOnly(spec, property), values, limits);
+  const result = property === undefined ? found : resultOfOnly(found, property);
   if (property !== undefined && !result.properties.some(({ name }) => name === property)) {
     throw new TypeError(absenceText(spec.build(values), property));
   }
@@ -98,7 +99,7 @@ export async function toSurvive(received: unknown, counterexample: Counterexampl
     if (paths.length > 0) return { pass: true, message: () => `${property} holds after each of these steps.` };
   }
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(steps.length + 1, kind) };
-  return matched(await runSpec("the spec", withOnly(spec, property), values, limits));
+  return matched(resultOfOnly(await runSpec("the spec", withOnly(spec, property), values, limits), property));
 }
 
 /** The beginning of a trace up to the first place where it breaks a property; null if it does not. */
