@@ -1,5 +1,6 @@
 /** Finds all violated properties of a spec, each with its shortest counterexample. */
 
+import { keyOf, optionOf } from "./properties.ts";
 import type { PropertyResult, RunResult } from "./run.ts";
 import type { Spec } from "./spec.ts";
 
@@ -27,7 +28,7 @@ export async function findAllViolations(spec: Spec, explore: (spec: Spec) => Pro
       for (const property of found) violated.push(property);
       continue;
     }
-    const others = result.properties.filter((property) => !violated.some((other) => isSame(property, other)));
+    const others = result.properties.filter((property) => !violated.some((other) => keyOf(property) === keyOf(other)));
     const isViolated = violated.length > 0 && result.failure === null;
     return {
       ...result,
@@ -38,10 +39,6 @@ export async function findAllViolations(spec: Spec, explore: (spec: Spec) => Pro
   }
 }
 
-function isSame(a: PropertyResult, b: PropertyResult): boolean {
-  return a.kind === b.kind && a.name === b.name;
-}
-
 /** The spec without these claims. A property of states stays as one that always holds, since others may depend on its kind. */
 function without(spec: Spec, violated: readonly PropertyResult[]): Spec {
   return {
@@ -49,15 +46,15 @@ function without(spec: Spec, violated: readonly PropertyResult[]): Spec {
     build: (parameters) => {
       const subject = spec.build(parameters);
       const options: { [option: string]: unknown } = { ...subject.options };
-      for (const { name, kind } of violated) {
+      for (const property of violated) {
+        const { name, kind } = property;
         if (kind === "deadlock") options["deadlock"] = "allowed";
-        for (const option of kind === "step" ? ["step", "nodeSteps"] : [kind]) {
-          const properties = options[option];
-          if (typeof properties !== "object" || properties === null || !Object.hasOwn(properties, name)) continue;
-          const others = Object.entries(properties).filter(([other]) => other !== name);
-          const isOfStates = kind !== "refines" && kind !== "valency";
-          options[option] = Object.fromEntries(isOfStates ? [...others, [name, () => true]] : others);
-        }
+        const option = optionOf(property);
+        const properties = options[option];
+        if (typeof properties !== "object" || properties === null || !Object.hasOwn(properties, name)) continue;
+        const others = Object.entries(properties).filter(([other]) => other !== name);
+        const isOfStates = kind !== "refines" && kind !== "valency";
+        options[option] = Object.fromEntries(isOfStates ? [...others, [name, () => true]] : others);
       }
       return { ...subject, options } as unknown as Subject;
     },

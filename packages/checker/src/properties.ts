@@ -91,7 +91,19 @@ export function levelsTo(states: number, kind: string): number {
   return kind === "deadlock" || kind === "quiescent" ? states : Math.max(states - 1, 1);
 }
 
-/** Tells properties apart: two of different kinds may have the same name. */
-export function keyOf({ name, kind }: { readonly name: string; readonly kind: PropertyKind }): string {
-  return `${kind} ${name}`;
+/** The parts of a result that identify its property. */
+export interface PropertyId {
+  readonly name: string;
+  readonly kind: PropertyKind;
+  readonly isOfNode?: true;
+}
+
+/** The option of a spec that defines the property. */
+export function optionOf({ kind, isOfNode }: PropertyId): PropertyKind | "nodeSteps" {
+  return isOfNode === true ? "nodeSteps" : kind;
+}
+
+/** Tells properties apart: two in different options may have the same name. */
+export function keyOf(property: PropertyId): string {
+  return `${optionOf(property)} ${property.name}`;
 }

@@ -32,6 +32,8 @@ export interface Progress {
 export interface PropertyResult {
   readonly name: string;
   readonly kind: PropertyKind;
+  /** Set for a property of `nodeSteps`. Its kind is `step`, and one of `step` may have the same name. */
+  readonly isOfNode?: true;
   /**
    * `unknown`: the run ended before every state was seen. `unreached`: no state satisfies a `sometimes` property, or no state
    * is quiescent for a `quiescent` one.
@@ -153,8 +155,8 @@ function propertiesOf(
   const safety = (kind: "always" | "step" | "nodeStep", predicates: readonly Predicate[]) =>
     predicates.map(({ name }): PropertyResult => {
       const broken = violated !== null && violated.kind === kind && violated.name === name;
-      const reported = kind === "nodeStep" ? "step" : kind;
-      return { name, kind: reported, verdict: broken ? "violated" : unbroken, trace: broken ? trace : null };
+      const reported = kind === "nodeStep" ? ({ kind: "step", isOfNode: true } as const) : { kind };
+      return { name, ...reported, verdict: broken ? "violated" : unbroken, trace: broken ? trace : null };
     });
   const refines = system.refines.map((refinement): PropertyResult => {
     const { name } = refinement;

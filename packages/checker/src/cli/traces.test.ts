@@ -22,3 +22,32 @@ test("each counterexample has a file of its own, also if the names have no lette
   await workplace.check("run", "./names.ts", "--continue");
   expect(readdirSync(join(workplace.folder, "traces")).filter((file) => file.endsWith(".itf.json"))).toHaveLength(4);
 });
+
+test("properties of step and of nodeSteps with the same name each have their own trace and picture", async () => {
+  workplace.write(
+    "twins.ts",
+    `import { cluster, spec } from "@quorate/checker";
+     const at = (n) => ({ state: { durable: n, volatile: null }, effects: [{ type: "setTimer", timer: "tick" }] });
+     const protocol = {
+       initial: () => 0,
+       start: (_, n) => at(n),
+       step: (_, state, { type }) => (type === "timeout" ? at((state.durable + 1) % 5) : { state, effects: [] }),
+     };
+     export default spec({
+       about: "twins",
+       build: () => cluster({
+         nodes: { ada: { protocol, config: null } },
+         step: { low: (_, after) => after.node("ada").disk < 2 },
+         nodeSteps: { low: (_, after) => after.disk < 4 },
+       }),
+     });`,
+  );
+  const { stdout } = await workplace.check("run", "./twins.ts", "--continue", "--json");
+  expect(JSON.parse(stdout)).toMatchObject({
+    properties: ["low", "low-step"].map((end) => ({
+      kind: "step",
+      trace: expect.stringContaining(`-${end}.itf.json`),
+      html: expect.stringContaining(`-${end}.html`),
+    })),
+  });
+});

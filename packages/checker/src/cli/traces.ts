@@ -33,7 +33,8 @@ export function saveTraces(
   target: TraceTarget,
 ): ReadonlyMap<string, string> {
   const saved = new Map<string, string>();
-  for (const { name, kind, verdict, trace, ending } of result.properties) {
+  for (const property of result.properties) {
+    const { name, kind, verdict, trace, ending } = property;
     if (verdict !== "violated" || trace === null) continue;
     // A named file gets the first one; several properties of runs may break.
     const isNamed = target.file !== null && saved.size === 0;
@@ -41,7 +42,7 @@ export function saveTraces(
     const origin = { spec: specFrom(file, target.spec), parameters: target.parameters, property: name, kind };
     const mutant = target.mutant === undefined ? {} : { mutant: target.mutant };
     const fault = write(file, itfPieces(trace, { ...origin, ...mutant }, ending?.loop));
-    if (fault === null) saved.set(keyOf({ name, kind }), file);
+    if (fault === null) saved.set(keyOf(property), file);
     else console.note(`quorate-check: warning: the trace can't be saved: ${fault}. Name another file with --trace.`);
   }
   return saved;

@@ -3,7 +3,8 @@
 import { esbuild } from "../esbuild.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Model } from "../model/model.ts";
-import type { PropertyKind } from "../properties.ts";
+import { optionOf } from "../properties.ts";
+import type { PropertyId, PropertyKind } from "../properties.ts";
 import { misfitText } from "../refinement/text.ts";
 import { violationText } from "../report/text.ts";
 import type { PropertyResult } from "../run.ts";
@@ -15,7 +16,7 @@ export async function claimOf(subject: Cluster | Model, result: PropertyResult):
   return {
     property: name,
     sentence: violationText(result, trace?.length ?? 0),
-    code: misfit === undefined ? await codeOf(subject, name, kind) : misfitText(misfit),
+    code: misfit === undefined ? await codeOf(subject, result) : misfitText(misfit),
     label: labelOf(name, kind),
     ...(ending === undefined ? {} : { loop: ending.loop }),
   };
@@ -43,12 +44,13 @@ function labelOf(name: string, kind: PropertyKind): string | null {
   }
 }
 
-async function codeOf({ options }: Cluster | Model, name: string, kind: PropertyKind): Promise<string | null> {
+async function codeOf({ options }: Cluster | Model, property: PropertyId): Promise<string | null> {
   const nodeSteps = "nodeSteps" in options ? options.nodeSteps : undefined;
+  // A saved trace has the kind `step` for a property of `nodeSteps` too.
   const groups = Object.entries({ ...options, step: { ...nodeSteps, ...options.step } });
-  const group: unknown = groups.find(([own]) => own === kind)?.[1];
+  const group: unknown = groups.find(([own]) => own === optionOf(property))?.[1];
   if (typeof group !== "object" || group === null) return null;
-  const found: unknown = Object.entries(group).find(([own]) => own === name)?.[1];
+  const found: unknown = Object.entries(group).find(([own]) => own === property.name)?.[1];
   const functions = Array.isArray(found) ? found : [found];
   const texts = await Promise.all(functions.map(async (own) => (typeof own === "function" ? await textOf(own) : "")));
   const [text = "", goal] = texts;

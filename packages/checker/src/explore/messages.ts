@@ -76,6 +76,8 @@ export type Section =
 export interface Standing {
   /** As in the spec: `always`, `sometimes` and so on. */
   readonly kind: string;
+  /** Set for a property of `nodeSteps`, since one of `step` may have the same name. */
+  readonly isOfNode?: true;
   readonly name: string;
   readonly mark: "good" | "bad" | "none";
   readonly text: string;
@@ -112,6 +114,8 @@ export interface Place {
 export interface Finding {
   /** As in the spec: `always`, `sometimes` and so on. */
   readonly kind: string;
+  /** Set for a property of `nodeSteps`, since one of `step` may have the same name. */
+  readonly isOfNode?: true;
   readonly name: string;
   readonly verdict: "holds" | "violated" | "reached" | "unreached" | "unknown";
   readonly text: string;

@@ -87,3 +87,41 @@ test("a search that ends at a violation does not claim to have seen all states",
   await search({ title: "endless", spec: endless, parameters: {} }, limits, (view) => views.push(view));
   expect(views.at(-1)).toMatchObject({ isRunning: false, limit: "then every property had its verdict" });
 });
+
+/** The texts of the findings for a counter that stops at 2, or starts over there. */
+async function texts(startsOver: boolean): Promise<{ readonly [name: string]: string }> {
+  const counter = spec({
+    about: "A counter to 2.",
+    build: () =>
+      model(
+        { n: value<number>(0) },
+        {
+          actions: (action) => ({ add: action(({ n }) => (n < 2 || startsOver ? { n: (n + 1) % 3 } : undefined)) }),
+          fairness: "weak",
+          always: { always: () => true },
+          step: { step: () => true },
+          quiescent: { quiescent: ({ n }) => n === 2 },
+          eventually: { eventually: ({ n }) => n === 2 },
+          leadsTo: { leadsTo: [({ n }) => n === 3, () => true] },
+          alwaysPossible: { alwaysPossible: ({ n }) => n === 2 },
+        },
+      ),
+  });
+  const views: SearchView[] = [];
+  const limits = { statesMax: 100, millisecondsMax: Infinity };
+  await search({ title: "counter", spec: counter, parameters: {} }, limits, (view) => views.push(view));
+  return Object.fromEntries(views.at(-1)?.findings.map(({ name, text }) => [name, text]) ?? []);
+}
+
+test("a finding says what its verdict means for its kind of property", async () => {
+  expect(await texts(false)).toEqual({
+    always: "Holds in all states.",
+    step: "Holds for all steps.",
+    quiescent: "Holds in all quiescent states.",
+    deadlock: "No state is a deadlock.",
+    eventually: "Holds in some state of each run.",
+    leadsTo: expect.stringContaining("no state satisfies its condition"),
+    alwaysPossible: "Can be reached from every state.",
+  });
+  expect((await texts(true))["quiescent"]).toContain("no state is quiescent");
+});

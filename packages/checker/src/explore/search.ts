@@ -1,7 +1,8 @@
 /** Searches the state space for a witness or a counterexample of each property, while the user walks through it. */
 
 import { findAllViolations } from "../all-violations.ts";
-import { REASON, violationText } from "../report/text.ts";
+import type { PropertyKind } from "../properties.ts";
+import { REASON, unreachedText, violationText } from "../report/text.ts";
 import { open } from "../run.ts";
 import type { Progress, PropertyResult, RunResult } from "../run.ts";
 import { buildSpec, runSpec } from "../run-spec.ts";
@@ -72,22 +73,43 @@ function endOf({ limit, queued }: RunResult): string {
 }
 
 function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean): Finding {
-  const { kind, name, verdict, trace } = property;
+  const { kind, isOfNode, name, verdict, trace } = property;
   const steps = trace === null ? null : walk.stepsOf(trace);
-  return { kind, name, verdict, text: textOf(property, isRunning), steps };
+  return {
+    kind,
+    ...(isOfNode === undefined ? {} : { isOfNode }),
+    name,
+    verdict,
+    text: textOf(property, isRunning),
+    steps,
+  };
 }
 
+/** The meaning of the verdict `holds`. */
+const HOLDS: { readonly [kind in PropertyKind]: string } = {
+  always: "Holds in all states.",
+  step: "Holds for all steps.",
+  sometimes: "Holds in some state.",
+  quiescent: "Holds in all quiescent states.",
+  refines: "The abstract model allows all initial states and all steps.",
+  eventually: "Holds in some state of each run.",
+  leadsTo: "In each run, its goal follows its condition.",
+  alwaysPossible: "Can be reached from every state.",
+  valency: "Holds: the protocol can stay undecided for ever.",
+  deadlock: "No state is a deadlock.",
+};
+
 function textOf(property: PropertyResult, isRunning: boolean): string {
-  const { verdict, trace, isBounded } = property;
+  const { name, kind, verdict, trace, isBounded } = property;
   switch (verdict) {
     case "violated":
       return violationText(property, trace?.length ?? 0);
     case "reached":
       return `Holds in state ${trace?.length ?? 0} of the shortest path to such a state.`;
     case "holds":
-      return isBounded === true ? "Holds in all runs that the model's bounds allow to go on." : "Holds in all states.";
+      return isBounded === true ? "Holds in all runs that the model's bounds allow to go on." : HOLDS[kind];
     case "unreached":
-      return "No state satisfies it.";
+      return unreachedText(name, kind);
     case "unknown":
       return isRunning ? "Not known yet." : "Not known: the search ended before it had seen all states.";
   }

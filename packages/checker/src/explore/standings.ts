@@ -86,11 +86,12 @@ export function standingsOf(
   const noStep = ({ name }: Predicate): Standing => {
     return { kind: "step", name, mark: "none", text: "no step yet", details: "" };
   };
+  const ofStep = (predicate: Predicate): Standing =>
+    isInitial ? noStep(predicate) : standing("step", predicate, STEP);
   const claims: Standing[] = [
     ...system.always.map((predicate) => standing("always", predicate, HERE)),
-    ...[...system.step, ...system.nodeStep].map((predicate) =>
-      isInitial ? noStep(predicate) : standing("step", predicate, STEP),
-    ),
+    ...system.step.map(ofStep),
+    ...system.nodeStep.map((predicate): Standing => ({ ...ofStep(predicate), isOfNode: true })),
     ...system.refines.map((refinement): Standing => {
       const found = isInitial
         ? standing("refines", beginningOf(refinement), BEGINS)

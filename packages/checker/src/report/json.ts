@@ -24,8 +24,9 @@ export function resultJson(
     depth,
     seconds: Number(seconds.toFixed(3)),
     workers: result.workers,
-    properties: result.properties.map(({ name, kind, verdict: propertyVerdict, isBounded, valency }) => {
-      const trace = propertyVerdict === "violated" ? traceFiles.get(keyOf({ name, kind })) : undefined;
+    properties: result.properties.map((property) => {
+      const { name, kind, verdict: propertyVerdict, isBounded, valency } = property;
+      const trace = propertyVerdict === "violated" ? traceFiles.get(keyOf(property)) : undefined;
       const bounded = isBounded === true ? { bounded: true } : {};
       return {
         name,
@@ -34,7 +35,7 @@ export function resultJson(
         ...bounded,
         ...(trace === undefined ? {} : { trace }),
         ...(valency === undefined ? {} : { valency }),
-        ...pictures.get(keyOf({ name, kind })),
+        ...pictures.get(keyOf(property)),
       };
     }),
     ...(limit === null ? {} : { limit }),

@@ -78,9 +78,10 @@ export function simulationJson(
     steps,
     distinct,
     seconds: Number(seconds.toFixed(3)),
-    properties: properties.map(({ name, kind, verdict }) => {
-      const trace = verdict === "violated" ? traceFiles.get(keyOf({ name, kind })) : undefined;
-      return { name, kind, verdict, ...(trace === undefined ? {} : { trace }), ...pictures.get(keyOf({ name, kind })) };
+    properties: properties.map((property) => {
+      const { name, kind, verdict } = property;
+      const trace = verdict === "violated" ? traceFiles.get(keyOf(property)) : undefined;
+      return { name, kind, verdict, ...(trace === undefined ? {} : { trace }), ...pictures.get(keyOf(property)) };
     }),
     ...(found === null ? {} : { seed: found.seed }),
     ...(failure === null ? {} : { error: failure.error.message }),

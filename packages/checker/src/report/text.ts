@@ -123,7 +123,8 @@ function endingText(ending: RunEnding | undefined, states: number): string {
   return `State ${states} is state ${next} again, and the steps from there may repeat for ever.`;
 }
 
-function unreachedText(name: string, kind: PropertyKind): string {
+/** Why a property says nothing about the model. */
+export function unreachedText(name: string, kind: PropertyKind): string {
   if (kind === "quiescent") {
     return `Property ${name} is not tested: no state is quiescent, since in each of them something more can happen by itself.`;
   }

@@ -5,7 +5,7 @@ import { Quiescence } from "../engine/quiescence.ts";
 import { firstFalse } from "../engine/system.ts";
 import type { System } from "../engine/system.ts";
 import { VisitedSet } from "../engine/visited-set.ts";
-import type { PropertyKind } from "../properties.ts";
+import type { PropertyId } from "../properties.ts";
 import { EvaluationError, ImpureError } from "../values/purity.ts";
 import { RandomStep } from "./random-step.ts";
 import type { Move } from "./path.ts";
@@ -14,9 +14,7 @@ import type { Move } from "./path.ts";
 const COUNTED_MAX = 50_000_000;
 
 /** The reason for the end of the last run, and of all further ones. */
-export type Fault =
-  | { readonly type: "violated"; readonly kind: PropertyKind; readonly name: string }
-  | { readonly type: "failed"; readonly error: Error };
+export type Fault = ({ readonly type: "violated" } & PropertyId) | { readonly type: "failed"; readonly error: Error };
 
 export class Runs {
   /** The number of finished runs, and of all their steps. */
@@ -92,10 +90,10 @@ export class Runs {
     if (system.quiescent.length > 0) {
       if (this.#step.mayBeQuiescent && this.#quiescence.isHere()) {
         const broken = this.#quiescence.firstBroken();
-        if (broken !== null) return this.#violate("quiescent", broken.name);
+        if (broken !== null) return this.#violate({ kind: "quiescent", name: broken.name });
       }
     } else if (!isPossible && system.deadlock === "forbidden") {
-      return this.#violate("deadlock", "deadlock");
+      return this.#violate({ kind: "deadlock", name: "deadlock" });
     }
     if (!isPossible) return false;
     this.steps++;
@@ -110,14 +108,15 @@ export class Runs {
     this.path.push({ action, detail, lo, hi });
     Object.assign(system.to, { words, at: 0, length });
     if (!isInitial) {
-      const step = broken ?? firstFalse(system.step)?.name;
-      if (step !== undefined) return this.#violate("step", step);
+      if (broken !== null) return this.#violate({ kind: "step", name: broken, isOfNode: true });
+      const step = firstFalse(system.step);
+      if (step !== null) return this.#violate({ kind: "step", name: step.name });
     }
     const { reached, violated } = this.#judge.judge(isInitial);
     for (const { name } of reached) this.reached.set(name, [...this.path]);
-    if (violated !== null) return this.#violate("always", violated.name);
+    if (violated !== null) return this.#violate({ kind: "always", name: violated.name });
     const misfit = isInitial ? brokenBeginning(system) : firstFalse(system.refines);
-    if (misfit !== null) return this.#violate("refines", misfit.name);
+    if (misfit !== null) return this.#violate({ kind: "refines", name: misfit.name });
     if (system.constraint?.test() === false) return false;
     this.hasEntered = true;
     if (this.#visited.size < this.#countedMax) this.#countState(lo, hi);
@@ -137,8 +136,8 @@ export class Runs {
     }
   }
 
-  #violate(kind: PropertyKind, name: string): boolean {
-    this.fault = { type: "violated", kind, name };
+  #violate(property: PropertyId): boolean {
+    this.fault = { type: "violated", ...property };
     return false;
   }
 }

@@ -56,14 +56,17 @@ function goalOf(fault: Fault): Goal {
       isIn: (system) => fails(error, () => successorsOf(system, false)),
     };
   }
-  const { kind, name } = fault;
+  const { kind, name, isOfNode } = fault;
   const breaks = (predicates: readonly Predicate[]): boolean =>
     predicates.some((predicate) => predicate.name === name && !predicate.test());
   switch (kind) {
     case "always":
       return { isAt: ({ always }) => breaks(always), isIn: never };
     case "step":
-      return { isAt: ({ step, nodeStep }, isInitial) => !isInitial && (breaks(step) || breaks(nodeStep)), isIn: never };
+      return {
+        isAt: ({ step, nodeStep }, isInitial) => !isInitial && breaks(isOfNode === true ? nodeStep : step),
+        isIn: never,
+      };
     case "refines":
       return {
         isAt: ({ refines }, isInitial) => refines.some((of) => of.name === name && !fits(of, isInitial)),

@@ -10,6 +10,8 @@ import { strayTimeout } from "../cluster/timers.ts";
 import type { Part, System } from "../engine/system.ts";
 import { isHeapFull } from "../heap.ts";
 import type { Model } from "../model/model.ts";
+import { keyOf } from "../properties.ts";
+import type { PropertyId } from "../properties.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 import { open, SubjectError } from "../run.ts";
 import { replay } from "../trace/replay.ts";
@@ -129,9 +131,10 @@ function propertiesOf(
   fault: Fault | null,
   trace: Trace | null,
 ): readonly PropertyResult[] {
-  const claims: readonly { readonly name: string; readonly kind: PropertyResult["kind"] }[] = [
+  const claims: readonly PropertyId[] = [
     ...system.always.map(({ name }) => ({ name, kind: "always" as const })),
-    ...[...system.step, ...system.nodeStep].map(({ name }) => ({ name, kind: "step" as const })),
+    ...system.step.map(({ name }) => ({ name, kind: "step" as const })),
+    ...system.nodeStep.map(({ name }) => ({ name, kind: "step" as const, isOfNode: true as const })),
     ...system.refines.map(({ name }) => ({ name, kind: "refines" as const })),
     ...system.quiescent.map(({ name }) => ({ name, kind: "quiescent" as const })),
     // A random run has no end, so it can't judge these.
@@ -141,7 +144,7 @@ function propertiesOf(
   const broken = fault?.type === "violated" ? fault : null;
   return [
     ...claims.map((claim): PropertyResult => {
-      const isBroken = claim.name === broken?.name && claim.kind === broken.kind;
+      const isBroken = broken !== null && keyOf(claim) === keyOf(broken);
       const result = { ...claim, verdict: isBroken ? "violated" : "unknown", trace: isBroken ? trace : null } as const;
       if (!isBroken || claim.kind !== "refines" || trace === null) return result;
       const again = replay(system, trace, { property: claim.name, kind: claim.kind });

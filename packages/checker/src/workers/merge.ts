@@ -63,12 +63,13 @@ function propertiesOf(
   isWhole: boolean,
 ): readonly PropertyResult[] {
   const [first] = results as readonly [RunResult, ...RunResult[]];
-  return first.properties.map(({ name, kind }, index): PropertyResult => {
+  return first.properties.map(({ name, kind, isOfNode }, index): PropertyResult => {
     if (kind !== "sometimes") {
       const own = found?.properties[index];
       if (own?.verdict === "violated") return own;
       const isUnreached = kind === "quiescent" && results.every(({ quiescent }) => quiescent === 0);
-      return { name, kind, verdict: isWhole ? (isUnreached ? "unreached" : "holds") : "unknown", trace: null };
+      const verdict = isWhole ? (isUnreached ? "unreached" : "holds") : "unknown";
+      return { name, kind, ...(isOfNode === undefined ? {} : { isOfNode }), verdict, trace: null };
     }
     const reached = results
       .map(({ properties }) => properties[index] as PropertyResult)

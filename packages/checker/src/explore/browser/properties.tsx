@@ -12,10 +12,16 @@ export function Properties({ standings, search, onJump }: Props): VNode {
   return (
     <section class="properties" aria-label="Properties">
       <ul>
-        {standings.map(({ kind, name, mark, text }) => {
-          const finding = search.findings.find((other) => other.kind === kind && other.name === name);
+        {standings.map(({ kind, isOfNode, name, mark, text }) => {
+          const finding = search.findings.find(
+            (other) => other.kind === kind && other.isOfNode === isOfNode && other.name === name,
+          );
           return (
-            <li key={`${kind} ${name}`} class={mark} title={`${kind} ${name}: ${text}. ${finding?.text ?? ""}`}>
+            <li
+              key={`${kind} ${isOfNode} ${name}`}
+              class={mark}
+              title={`${kind} ${name}: ${text}. ${finding?.text ?? ""}`}
+            >
               {name}
               {mark === "bad" && <span> {text}</span>}
               {finding !== undefined && finding.steps !== null && <Jump finding={finding} onJump={onJump} />}
