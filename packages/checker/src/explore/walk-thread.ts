@@ -43,7 +43,7 @@ try {
   const subject = buildSpec(title, spec, parameters);
   const walk = inTime(() => new Walk(open(subject, undefined), subject.kind === "cluster"));
   if (walk.fault !== "") {
-    throw new UserError(EXIT.evaluation, `${title}: its initial states can't be read: ${walk.fault}.`);
+    throw new UserError(EXIT.evaluation, `${title}: ${walk.fault}.`);
   }
   parentPort?.on("message", ({ id, ...request }: WalkRequest) => {
     try {
