@@ -1,11 +1,17 @@
 /** A whole node: disk, transport, protocol in its shell, member, client API. The package's main flow begins here. */
 
-import { randomBytes } from "node:crypto";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
-import type { Admission } from "./admission/admission.ts";
 import { openAdmission } from "./admission/open.ts";
-import { demandFirst, demandOwn, demandProtocol, demandWelcome, recordOf, warnOfMove } from "./admission/prepare.ts";
+import {
+  demandFirst,
+  demandOwn,
+  demandProtocol,
+  demandWelcome,
+  listingOf,
+  recordOf,
+  warnOfMove,
+} from "./admission/prepare.ts";
 import type { AdmissionRecord } from "./admission/record.ts";
 import { openApi } from "./api/index.ts";
 import type { Api, ApiMetrics, WatchFigures } from "./api/index.ts";
@@ -14,6 +20,8 @@ import { addressOf, withPorts } from "./config/urls.ts";
 import { askAt, RateLimitedLog, openPeers } from "./peers/index.ts";
 import type { PeerAddress, PeerLog, Peers, PeerStatus } from "./peers/index.ts";
 import { memoryShares } from "./memory.ts";
+import { ENCODED_PAGES, openMember } from "./open-member.ts";
+import type { MemberParts } from "./open-member.ts";
 import { loadProtocol, protocolNames } from "./protocols/load.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
 import { watchAllTls } from "./security/renewal.ts";
@@ -24,21 +32,16 @@ import { endNode } from "./end-node.ts";
 import type { NodeEnd } from "./end-node.ts";
 import { endAll } from "./shutdown.ts";
 import { BootstrapError, newIdentity } from "./server/bootstrap.ts";
-import { heapFullMs } from "./server/heap.ts";
 import { IdentityError, readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
-import { Member } from "./server/member.ts";
+import type { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
-import { ReplicatedStore } from "./server/replication.ts";
-import { monotonicClock } from "./shell/clock.ts";
 import { membersOf } from "./store/index.ts";
 import { openStorage, readableByOthers } from "./storage/index.ts";
 import type { Storage } from "./storage/index.ts";
 import { openSpans } from "./telemetry/open-spans.ts";
-import type { Spans } from "./telemetry/spans.ts";
 import { openRecording } from "./recording/index.ts";
 import type { Recording } from "./recording/index.ts";
-import { version } from "./version.ts";
 
 /** The receivers of a node's events. */
 export type Telemetry = { readonly log: PeerLog; readonly member: MemberEvents; readonly api: ApiMetrics };
@@ -66,11 +69,6 @@ const JOIN_MS = 5_000;
 /** The maximal size of the entries in one message, as in etcd. A larger entry is sent alone. */
 const MESSAGE_BYTES = 1024 * 1024;
 const COMMANDS_PER_MESSAGE_MAX = 256;
-const PENDING_MAX = 20_000;
-/** Announces to the others that this member reads the pages of a snapshot in encoded form. */
-const ENCODED_PAGES = "encodedPages";
-/** The share of a snapshot's commands that stay in the log, for members that lack a few. */
-const KEPT_SHARE = 0.05;
 /** After this time without an answer, the disk counts as hung while the node stops. */
 const SLOW_FLUSH_MS = 1_000;
 
@@ -202,18 +200,11 @@ function recordingOf<S extends Signature>(
   });
 }
 
-type Given<S extends Signature> = {
-  readonly recording: Recording<S> | null;
-  readonly runnable: Runnable<S>;
-  readonly options: NodeOptions;
+type Given<S extends Signature> = MemberParts<S> & {
   readonly telemetry: Telemetry;
-  readonly setup: ProtocolSetup;
-  readonly identity: Identity;
   readonly admission: AdmissionRecord;
-  readonly storage: Storage<S["durable"]>;
   readonly clientTls: TlsIdentity | null;
   readonly peerTls: TlsIdentity | null;
-  readonly spans: Spans | null;
 };
 
 async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
@@ -246,6 +237,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     onLoss: (peer) => member?.onLoss(peer),
     onPeerChange: (peer, isConnected) => {
       log.info({ peer, isConnected }, isConnected ? "connected to a peer" : "lost the connection to a peer");
+      if (isConnected) member?.onConnected(peer);
     },
     log,
   });
@@ -279,7 +271,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   };
   const complaints = new RateLimitedLog(log, "a connection from a client was ended");
   try {
-    const started = memberOf(given, peers, admission, () => clientUrls, fail);
+    const started = openMember(given, peers, admission, () => clientUrls, fail);
     member = started;
     // At once, before this member answers any other.
     demandOwn(options, identity, membersOf(started.store()));
@@ -330,67 +322,6 @@ function renewalsOf<S extends Signature>(
     { files: options.peerTls, inUse: peerTls, urls, onRenewed: (tls) => peers.setTls(tls) },
     { files: options.clientTls, inUse: clientTls, onRenewed: (tls) => api.setTls(tls) },
   ]);
-}
-
-function memberOf<S extends Signature>(
-  { recording, runnable, options, telemetry, setup, identity, storage, spans }: Given<S>,
-  peers: Peers,
-  admission: Admission,
-  clientUrls: () => readonly string[] | null,
-  onFailure: (error: unknown) => void,
-): Member {
-  const requestTimeoutMs = 5_000 + 2 * options.electionMs;
-  return new Member({
-    identity,
-    name: options.name,
-    clientUrls,
-    token: options.token,
-    version,
-    peers,
-    replicate: (listener, forward) => {
-      const { durable } = storage;
-      if (durable === null) throw new Error("A member begins with what its disk holds.");
-      const { logBytes, changedBytes } = memoryShares();
-      return new ReplicatedStore<S>({
-        runnable,
-        protocol: recording?.protocol ?? runnable.protocol,
-        observer: recording?.observer() ?? null,
-        setup,
-        origin: `${identity.memberId}/${randomBytes(8).toString("hex")}`,
-        durable,
-        write: (state, committed) =>
-          spans?.run("flush", {}, () => storage.write(state, committed)) ?? storage.write(state, committed),
-        storage,
-        send: (to, message) => {
-          if (admission.isAdmitted) peers.send(to, message, runnable.isInOrder(message));
-        },
-        readsEncodedPages: (of) => peers.hasFeature(of, ENCODED_PAGES),
-        forward,
-        requestTimeoutMs,
-        pendingMax: PENDING_MAX,
-        compaction: { commands: options.snapshotCount, bytes: logBytes, changedBytes, kept: KEPT_SHARE },
-        clock: monotonicClock,
-        random: Math.random,
-        listener,
-        spans,
-      });
-    },
-    requestTimeoutMs,
-    electionMs: options.electionMs,
-    quotaBytes: options.quotaBytes,
-    memoryFullMs: heapFullMs,
-    strictReconfiguration: options.strictReconfiguration,
-    autoCompaction: options.autoCompaction,
-    diskSize: () => storage.size(),
-    isUnmarked: () => admission.isUnmarked,
-    onFounded: (origin, isFirst) => {
-      admission.onFounded(origin, isFirst);
-    },
-    clock: monotonicClock,
-    events: telemetry.member,
-    spans,
-    onFailure,
-  });
 }
 
 /** @throws `broken` if it is not null */

@@ -99,6 +99,21 @@ describe("new directories", () => {
     expect(c.isAdmitted).toBe(true);
   });
 
+  test("a late member is admitted by a majority of those in a newer list, unless that says it has started", () => {
+    const [late, other] = [new Place("m1", 3), new Place("m2", 3, "admitted")];
+    const newer = new Place("m4", 4, "admitted");
+    const listing = { others: ["m2", "m4"], hasStarted: false };
+    late.meet(other);
+    late.admission.onListed(listing, "m2");
+    late.admission.onListed({ others: [], hasStarted: false }, "m2");
+    late.meet(newer);
+    expect([late.isAdmitted, late.errors]).toEqual([false, []]);
+    late.admission.onListed({ ...listing, hasStarted: true }, "m2");
+    expect([late.isAdmitted, late.errors]).toEqual([false, [expect.any(AdmissionError)]]);
+    late.admission.onListed(listing, "m2");
+    expect(late.isAdmitted).toBe(true);
+  });
+
   test("a joining member is admitted by the existing ones", () => {
     const [a, b] = placesOf(2) as [Place, Place];
     meetAll(a, b);

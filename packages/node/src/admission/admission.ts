@@ -9,8 +9,8 @@
 import type { Plain } from "@quorate/core";
 import type { MemberId } from "../store/types.ts";
 import { AdmissionError, reasonOf } from "./error.ts";
-import type { AdmissionRecord } from "./record.ts";
-import { isSupported, majorityOf, mismatchOf } from "./rules.ts";
+import type { AdmissionRecord, Standing } from "./record.ts";
+import { isSupported, majorityOf, mismatchOf, mismatchOfDirectory } from "./rules.ts";
 import { introductionOf, questionOf, readIntroduction, readReception } from "./introduction.ts";
 import type { Introduction, Mismatch, Reception } from "./introduction.ts";
 
@@ -29,6 +29,9 @@ export type AdmissionOptions = {
   /** Called if this member can't take part with this directory. */
   readonly onRefused: (error: AdmissionError) => void;
 };
+
+/** What another member's list says about this one: who would admit it today, and whether it has started before. */
+export type Listing = { readonly others: readonly MemberId[]; readonly hasStarted: boolean };
 
 /**
  * The answers of earlier versions, which do not know the question. Their members have no directory ids. Members compare these
@@ -99,7 +102,7 @@ export class Admission {
     this.#mismatched.delete(of);
     this.#meet(other);
     if (this.isAdmitted) return null;
-    if (this.#options.others.includes(of)) this.#support.set(of, wasFounding);
+    this.#support.set(of, wasFounding);
     this.#review();
     // The other member takes part, but did not begin together with this one, so there is a history already.
     if (this.#record.standing === "founding" && other.standing === "admitted" && !wasFounding) {
@@ -108,7 +111,18 @@ export class Admission {
     return null;
   }
 
-  /** The same if there was an error instead. Only an earlier version may lack an answer. */
+  /**
+   * The members may have changed since the directory was made, so that too few of those are left who could admit it. The present
+   * ones do that then, by the same rules as for a member that joins now.
+   */
+  onListed(listing: Listing | null, by: MemberId): void {
+    if (this.isAdmitted || listing === null) return;
+    const mismatch = mismatchOfDirectory(!listing.hasStarted);
+    if (mismatch !== null) this.#refuse(mismatch, [by]);
+    else if (listing.others.length > 0) this.#review("joining", listing.others);
+  }
+
+  /** The same as `onAnswer` if there was an error instead. Only an earlier version may lack an answer. */
   onFailure(reason: string): string | null {
     if (!EARLIER_VERSIONS.includes(reason)) return reason;
     if (!this.isAdmitted) this.#options.onUnable();
@@ -159,11 +173,11 @@ export class Admission {
     this.#options.onRefused(new AdmissionError(mismatch, this.#options.self, this.#options.dataDir, by));
   }
 
-  #review(): void {
+  #review(standing: Standing = this.#record.standing, others: readonly MemberId[] = this.#options.others): void {
     if (this.isAdmitted) return;
-    const founding = [...this.#support.values()].filter((wasFounding) => wasFounding).length;
-    const support = { others: this.#options.others.length, all: this.#support.size, founding };
-    if (!isSupported(this.#record.standing, support)) return;
+    const all = others.filter((id) => this.#support.has(id));
+    const founding = all.filter((id) => this.#support.get(id) === true);
+    if (!isSupported(standing, { others: others.length, all: all.length, founding: founding.length })) return;
     this.#change({ standing: "admitted" });
     this.#options.onAdmitted();
   }

@@ -7,6 +7,7 @@ import { IdentityError } from "../server/identity.ts";
 import type { PeerLog } from "../peers/index.ts";
 import type { Identity } from "../server/identity.ts";
 import type { Member, MemberId } from "../store/types.ts";
+import type { Listing } from "./admission.ts";
 import { AdmissionError, replacing } from "./error.ts";
 import { newRecord, readRecord, writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
@@ -128,13 +129,19 @@ export async function demandWelcome(
 }
 
 /**
- * The other members that decide whether a new directory takes part. A joining member does not wait for others that were added
- * and have not started either.
+ * The other members that decide whether a new directory takes part. Learners don't, since the cluster does not depend on them. A
+ * joining member does not wait for others that were added and have not started either.
  */
 export function othersOf({ memberId, bootstrap, members }: Identity): readonly MemberId[] {
-  const others = members.filter(({ id }) => id !== memberId);
+  const others = members.filter(({ id, isLearner }) => id !== memberId && !isLearner);
   const started = bootstrap.length === 0 ? others.filter(hasStarted) : [];
   return (started.length > 0 ? started : others).map(({ id }) => id);
+}
+
+/** What a list of members means for a new directory of the member `memberId`. Null if that is not in the list. */
+export function listingOf(identity: Identity): Listing | null {
+  const own = identity.members.find(({ id }) => id === identity.memberId);
+  return own === undefined ? null : { others: othersOf(identity), hasStarted: hasStarted(own) };
 }
 
 /** The other members know a member's client URLs only from that member itself. */

@@ -5,7 +5,7 @@
  * can detect that by itself, and the running members may not have met it before. So a new directory takes part in one of two
  * cases:
  *
- * - A majority of the other members has recorded that the id belongs to this directory. Each does so once for an id, and two
+ * - A majority of the other voters has recorded that the id belongs to this directory. Each does so once for an id, and two
  *   majorities have a member in common, so no second directory can get there.
  * - At the beginning of a cluster, a majority of all members, including this one, were new when they met. Then no promise of
  *   any of them can be lost.

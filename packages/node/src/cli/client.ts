@@ -39,6 +39,9 @@ export class UnreachableError extends ElsewhereError {
   }
 }
 
+/** The member has no leader. */
+export class NoLeaderError extends UserError {}
+
 /** The member is a learner, which refuses some calls. */
 class LearnerError extends ElsewhereError {
   constructor(endpoint: string) {
@@ -49,6 +52,7 @@ class LearnerError extends ElsewhereError {
 /** Statuses that mean that the member or the cluster can't answer now. */
 const UNAVAILABLE: ReadonlySet<status> = new Set([status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED]);
 
+const NO_LEADER = "etcdserver: no leader";
 const LEARNER = "etcdserver: rpc not supported for learner";
 
 /** What to do after refusals whose texts, which are etcd's, do not say it. `status` shows the members concerned. */
@@ -150,22 +154,23 @@ export class MemberClient {
     const exitCode = UNAVAILABLE.has(code) ? EXIT.unavailable : EXIT.refused;
     const remedy = REMEDIES[details];
     const next = remedy === undefined ? "" : `. ${remedy}: \`${nextCommand("status", this.#connection)}\` shows them.`;
-    return new UserError(exitCode, `${this.endpoint} says: ${details}${next}`);
+    const text = `${this.endpoint} says: ${details}${next}`;
+    return details === NO_LEADER ? new NoLeaderError(exitCode, text) : new UserError(exitCode, text);
   }
 }
 
-/** Calls `use` with the first member that can be reached, and with the next one if that is a learner and refuses. */
+/** Calls `use` with the first member that can be reached, and with the next one if that refuses what another may do. */
 export async function withAnyMember<T>(connection: Connection, use: (member: MemberClient) => Promise<T>): Promise<T> {
   const reasons: string[] = [];
-  let refusal: LearnerError | null = null;
+  let refusal: ElsewhereError | null = null;
   for (const endpoint of connection.endpoints) {
     const member = new MemberClient(endpoint, connection);
     try {
       await member.connect();
       return await use(member);
     } catch (error) {
-      if (error instanceof LearnerError) refusal = error;
-      else if (error instanceof UnreachableError) reasons.push(error.message);
+      if (error instanceof UnreachableError) reasons.push(error.message);
+      else if (error instanceof ElsewhereError) refusal = error;
       else throw error;
     } finally {
       member.close();

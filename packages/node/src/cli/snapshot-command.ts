@@ -5,7 +5,7 @@ import { existsSync, rmSync } from "node:fs";
 import { link, open, rename, rm } from "node:fs/promises";
 import { constants } from "node:os";
 import { keyCountOf } from "../store/index.ts";
-import { withAnyMember } from "./client.ts";
+import { ElsewhereError, NoLeaderError, withAnyMember } from "./client.ts";
 import type { Connection } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
@@ -22,12 +22,17 @@ export async function snapshotSaveCommand(connection: Connection, file: string):
     rmSync(partial, { force: true });
     process.exit(128 + constants.signals[signal]);
   };
-  process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
   const endpoint = await withAnyMember(connection, async (member) => {
+    process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
     try {
       await receive(member.stream(snapshot()), partial);
       await inspect(partial);
       await nameIt(partial, file);
+    } catch (error) {
+      // A member with data needs no leader for this.
+      if (!(error instanceof NoLeaderError)) throw error;
+      const text = `${member.endpoint} has no data yet, and no leader: name another member with --endpoints.`;
+      throw new ElsewhereError(EXIT.unavailable, text);
     } finally {
       await rm(partial, { force: true });
       process.off("SIGINT", onSignal).off("SIGTERM", onSignal);

@@ -111,7 +111,10 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
     async ask(to, question, timeoutMs) {
       if (isClosed) throw new PeerError("stopped", "these peers were closed");
       if (typeof to !== "string") {
-        return await askAt({ urls: to.urls, tls, limits, log, stop: stopped.signal }, question, timeoutMs);
+        // Nobody need be there, and the caller gets the reason.
+        const debug: PeerLog["debug"] = (details, message) => log.debug(details, message);
+        const quiet = { debug, info: debug, warn: debug };
+        return await askAt({ urls: to.urls, tls, limits, log: quiet, stop: stopped.signal }, question, timeoutMs);
       }
       const channels = peers.get(to);
       if (channels === undefined) throw new PeerError("unknownPeer", `no address of ${to} is known here`);

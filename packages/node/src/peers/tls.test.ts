@@ -167,6 +167,13 @@ test.each([
   expect(await chief.peers.ask(b.id, 1, SOON_MS)).toStrictEqual({ from: "c", question: 1 });
 });
 
+test("an allowed host name may be an IP address", async () => {
+  const tls = { ...good, allowedHostname: "127.0.0.1" };
+  const [a, b] = [await openMember("a", { tls }), await openMember("b", { tls })];
+  acquaint(a, b);
+  expect(await a.peers.ask(b.id, 1, SOON_MS)).toStrictEqual({ from: "a", question: 1 });
+});
+
 test("with an allowed name, the member's address does not matter", async () => {
   const allowed = { allowedCommonName: "member" };
   const a = await openMember("a", { tls: tlsOf(await makePair({ ca }), ca, allowed) });

@@ -1,7 +1,7 @@
 /**
  * Checks names in certificates. A trusted CA's signature does not identify the owner. A member's certificate must be valid for the
  * member's host: each member that connects to it checks this. `--peer-cert-allowed-cn` and `--peer-cert-allowed-hostname` demand
- * one more name, as in etcd.
+ * one more name, as in etcd. A listener then checks only that name.
  */
 
 import { X509Certificate } from "node:crypto";
@@ -45,7 +45,7 @@ export function nameFault(socket: Socket, tls: TlsIdentity | null): string | nul
   if (tls.allowedCommonName !== null && certificate.toLegacyObject().subject.CN !== tls.allowedCommonName) {
     return `the certificate does not have the allowed common name: ${subjectOf(certificate)}`;
   }
-  if (tls.allowedHostname !== null && certificate.checkHost(tls.allowedHostname) === undefined) {
+  if (tls.allowedHostname !== null && !isFor(certificate, tls.allowedHostname)) {
     return `the certificate is not valid for the allowed host name: ${namesOf(certificate)}`;
   }
   return null;

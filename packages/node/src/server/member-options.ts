@@ -4,7 +4,7 @@ import type { NodeId, Plain } from "@quorate/core";
 import type { AutoCompaction } from "../config/options.ts";
 import type { Peers } from "../peers/index.ts";
 import type { Clock } from "../shell/clock.ts";
-import type { MemberId, StoreCommand, ClientCommand } from "../store/types.ts";
+import type { Member, MemberId, StoreCommand, ClientCommand } from "../store/types.ts";
 import type { Spans } from "../telemetry/spans.ts";
 import type { Identity } from "./identity.ts";
 import type { ForwardVerdict } from "./proposals.ts";
@@ -45,6 +45,10 @@ export type MemberOptions = {
   readonly token: string;
   readonly version: string;
   readonly peers: Pick<Peers, "ask" | "setPeer" | "removePeer" | "status">;
+  /** The addresses of the other members in `--initial-cluster`. */
+  readonly namedUrls?: readonly (readonly string[])[];
+  /** Called with the list of another member, which this one asks for while it has no leader. */
+  readonly onListed?: (members: readonly Member[], by: MemberId) => void;
   readonly replicate: (
     listener: ReplicationListener,
     forward: (

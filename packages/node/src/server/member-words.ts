@@ -24,6 +24,8 @@ export type Question =
   | { readonly type: "mayChange"; readonly change: MembershipChange }
   /** Asks a leader for the last entry that the member has acknowledged to it. */
   | { readonly type: "acknowledged" }
+  /** Tells a member where the asking one is. Earlier versions don't know it. */
+  | { readonly type: "addresses"; readonly peerUrls: readonly string[] }
   /** Asks for the cluster's identity. A joining member asks this, since it only knows addresses. */
   | { readonly type: "cluster" };
 
@@ -39,6 +41,7 @@ const question: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("leaseLife"), id: z.string() }),
   z.strictObject({ type: z.literal("mayChange"), change }),
   z.strictObject({ type: z.literal("acknowledged") }),
+  z.strictObject({ type: z.literal("addresses"), peerUrls: z.array(z.string()) }),
   z.strictObject({ type: z.literal("cluster") }),
 ]);
 

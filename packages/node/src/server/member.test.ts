@@ -183,6 +183,14 @@ test("a session's request reaches the store of a member that runs out of memory 
   expect(await answerWith(after(alarm))).toMatchObject({ ok: true });
 });
 
+test("a member sends a snapshot without a leader, but not an empty one of a store that has not begun", async () => {
+  const linearize = () => Promise.reject(new Error("There is no leader."));
+  await expect(follower(never, { linearize }).member.snapshot()).rejects.toThrow("There is no leader.");
+  const members = [{ id: leader, name: "m2", peerUrls: [], clientUrls: [], isLearner: false }];
+  const { member } = follower(never, { linearize, store: after({ type: "membersInit", members }) });
+  await expect(member.snapshot()).rejects.toThrow("Nothing is stored here.");
+});
+
 const LONG_KEY = "k".repeat(1024 * 1024);
 
 test.each([

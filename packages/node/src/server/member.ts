@@ -250,6 +250,8 @@ export class Member implements Backend {
   }
 
   async snapshot(): Promise<{ readonly size: number; readonly chunks: AsyncIterable<Uint8Array> }> {
+    // A store without members has not begun yet. Its snapshot would be an empty backup.
+    if (membersOf(this.store()).length === 0) await this.linearize();
     const { store, applied } = await this.#replication.stored();
     return snapshotFile(store, { clusterId: this.clusterId, index: applied });
   }
@@ -264,6 +266,16 @@ export class Member implements Backend {
   /** The transport may have lost messages to that member. */
   onLoss(to: NodeId): void {
     this.#replication.reportLoss(to);
+  }
+
+  /** Tells a member where this one is, since it may have missed a move. */
+  onConnected(to: NodeId): void {
+    const own = membersOf(this.store()).find(({ id }) => id === this.memberId);
+    if (own === undefined) return;
+    const question: Question = { type: "addresses", peerUrls: own.peerUrls };
+    this.#options.peers.ask(to, question, this.#options.requestTimeoutMs).catch(() => {
+      // It runs an earlier version, or the next connection tells it.
+    });
   }
 
   /** Accepts a message of the protocol. */
@@ -306,6 +318,9 @@ export class Member implements Backend {
         return await this.#leases.answer(question);
       case "mayChange":
         return await this.#judge(question.change);
+      case "addresses":
+        this.#membership.addresses.onTold(from, question.peerUrls);
+        return null;
       case "acknowledged":
         return this.#replication.acknowledgedBy(from);
     }
@@ -422,10 +437,13 @@ export class Member implements Backend {
     return change.type === "remove" ? await this.#removals.ask(change.id, judge) : judge();
   }
 
-  async #askMembers(of: NodeId): Promise<readonly StoreMember[]> {
+  async #askMembers(of: NodeId | { readonly urls: readonly string[] }): Promise<readonly StoreMember[]> {
     const question: Question = { type: "cluster" };
     const told = answers.cluster(await this.#options.peers.ask(of, question, this.#options.requestTimeoutMs));
-    return told.clusterId === this.clusterId ? told.members : [];
+    if (told.clusterId !== this.clusterId) return [];
+    // Only a member has shown that it has the same history.
+    if (typeof of === "string") this.#options.onListed?.(told.members, of);
+    return told.members;
   }
 
   #cluster(): Plain {

@@ -104,6 +104,7 @@ class Rig {
         return this.carryOut(command);
       },
       askMembers: (of) => {
+        if (typeof of !== "string") throw new Error("No addresses are named here.");
         this.note(`ask ${of}`);
         return this.askMembers(of);
       },

@@ -4,41 +4,32 @@
  */
 
 import { nodeId } from "@quorate/core";
-import type { NodeId, Plain } from "@quorate/core";
+import type { Plain } from "@quorate/core";
 import { memberIdOf } from "../config/ids.ts";
-import type { Peers, PeerStatus } from "../peers/index.ts";
+import type { PeerStatus } from "../peers/index.ts";
 import type { ProtocolView, Refusal } from "../protocols/index.ts";
-import type { Clock } from "../shell/clock.ts";
 import { isRemoved, membersOf } from "../store/index.ts";
 import type { Member, MemberId, StoreCommand, StoreResult } from "../store/types.ts";
+import { AddressBook } from "./address-book.ts";
+import type { AddressBookOptions } from "./address-book.ts";
 import { MemberError } from "./backend.ts";
 import type { MembershipResult } from "./backend.ts";
-import type { Identity } from "./identity.ts";
 import { RemovedError } from "./removed.ts";
 import type { ChangeAnswer, MembershipChange } from "./member-words.ts";
 import { isInStep, learningFirst, membershipOf, takesPart } from "./reconfiguration.ts";
-import type { Replication } from "./replication-types.ts";
 import { Waiters } from "./waiters.ts";
 
-export type MembershipOptions = {
-  readonly identity: Identity;
+export type MembershipOptions = AddressBookOptions & {
   readonly name: string;
   /** Null while this member's client URLs are unknown. */
   readonly clientUrls: () => readonly string[] | null;
   readonly token: string;
-  readonly peers: Pick<Peers, "setPeer" | "removePeer"> & {
-    status(): readonly Pick<PeerStatus, "peer" | "isConnected">[];
-  };
-  readonly replication: () => Replication;
+  readonly peers: { status(): readonly Pick<PeerStatus, "peer" | "isConnected">[] };
   readonly propose: (command: StoreCommand) => Promise<StoreResult>;
-  /** The members known to another member. */
-  readonly askMembers: (of: NodeId) => Promise<readonly Member[]>;
   readonly mayChange: (change: MembershipChange) => Promise<ChangeAnswer>;
   /** See `MemberOptions`. */
   readonly isUnmarked: () => boolean;
   readonly requestTimeoutMs: number;
-  readonly electionMs: number;
-  readonly clock: Clock;
   readonly events: {
     onStrange(what: string, details: { readonly [name: string]: Plain }): void;
     onSetback(what: string, error: unknown): void;
@@ -46,26 +37,19 @@ export type MembershipOptions = {
   readonly onFailure: (error: unknown) => void;
 };
 
-/** After so many election timeouts without a leader, the others are asked for the members, and again after as many more. */
-const LEADERLESS_ELECTIONS = 3;
-
 /** After so many election timeouts without a leader, a member accepts others' reports that it was removed. */
 const ALONE_ELECTIONS = 2;
 
 export class Membership {
+  readonly addresses: AddressBook;
   readonly #options: MembershipOptions;
   readonly #self: MemberId;
   readonly #waiters: Waiters;
-  /** The addresses that the transport has. */
-  #peers = new Map<MemberId, string>();
   /** This member's own commands in progress, and the earliest time of the next request for the configuration. */
   readonly #underWay = new Set<StoreCommand["type"]>();
   #notBefore = 0;
-  /** The members reported by others. The list may lack them, or their new addresses. */
-  readonly #heard = new Map<MemberId, readonly string[]>();
   /** The state seen in the latest turn, if there was nothing to do. */
   #atRest: readonly unknown[] | null = null;
-  #leaderlessSince: number | null = null;
   /** When the leader was lost. */
   #aloneSince: number | null = null;
   /** Whether this member was removed and ends now. */
@@ -75,6 +59,7 @@ export class Membership {
     this.#options = options;
     this.#self = options.identity.memberId;
     this.#waiters = new Waiters(options.clock, () => options.replication().view);
+    this.addresses = new AddressBook(options, () => (this.#atRest = null));
   }
 
   async add(peerUrls: readonly string[], isLearner: boolean): Promise<MembershipResult> {
@@ -156,8 +141,7 @@ export class Membership {
     const seen = this.#seen(view);
     if (this.#atRest?.every((of, at) => of === seen[at]) ?? false) return;
     this.#atRest = null;
-    this.#askForMembers(view);
-    this.#keepPeers(view);
+    this.addresses.onTurn(view);
     this.#keepMembers(view);
     if (this.#isRemoved()) this.#leaveWhenAgreed(view);
     if (this.#isDone(view)) this.#atRest = seen;
@@ -176,7 +160,7 @@ export class Membership {
   #isDone(view: ProtocolView): boolean {
     const members = this.#members();
     const isPublished = this.#underWay.size === 0 && members.some(({ id }) => id === this.#self);
-    return isPublished && view.leader !== null && this.#heard.size === 0 && isInStep(view, members);
+    return isPublished && view.leader !== null && this.addresses.isAtRest && isInStep(view, members);
   }
 
   /**
@@ -252,68 +236,6 @@ export class Membership {
     timeoutMs: number = this.#options.requestTimeoutMs,
   ): Promise<void> {
     return this.#waiters.until(isDone, isTransfer, timeoutMs);
-  }
-
-  /** Gives the transport the addresses of all members, and keeps removed ones while the protocol still needs them. */
-  #keepPeers(view: ProtocolView): void {
-    const present = this.#addresses(view);
-    for (const [id, peerUrls] of present) {
-      const urls = peerUrls.join(" ");
-      if (id === this.#self || this.#peers.get(id) === urls) continue;
-      this.#peers.set(id, urls);
-      this.#options.peers.setPeer(nodeId(id), peerUrls);
-    }
-    for (const id of this.#peers.keys()) {
-      if (present.has(id) || takesPart(id, view)) continue;
-      if (!view.isSettled) continue;
-      this.#peers.delete(id);
-      this.#options.peers.removePeer(nodeId(id));
-    }
-  }
-
-  /** The addresses of the members in the list, and of those that are in the log but not in the list yet. */
-  #addresses(view: ProtocolView): ReadonlyMap<MemberId, readonly string[]> {
-    const listed = this.#members();
-    const members = listed.length === 0 ? this.#options.identity.members : listed;
-    const addresses = new Map(members.map(({ id, peerUrls }) => [id, peerUrls] as [MemberId, readonly string[]]));
-    for (const [id, peerUrls] of this.#options.replication().loggedAddresses) {
-      if (addresses.has(id) || !view.isSettled || takesPart(id, view)) addresses.set(id, peerUrls);
-    }
-    // It is unknown which addresses are newer, so all are tried in turn, and a certificate for any of them is accepted.
-    for (const [id, peerUrls] of this.#heard) {
-      addresses.set(id, [...new Set([...(addresses.get(id) ?? []), ...peerUrls])]);
-    }
-    return addresses;
-  }
-
-  /**
-   * A member without a leader for long may have missed that another was added or has moved, and now leads; it would refuse that
-   * one for ever. So it asks the members that it knows. Their answers apply until there is a leader that is in the list with
-   * these addresses.
-   */
-  #askForMembers({ leader }: ProtocolView): void {
-    const now = this.#options.clock.now();
-    if (leader !== null) {
-      this.#leaderlessSince = null;
-      const heard = this.#heard.get(leader) ?? [];
-      const listed = this.#members().find(({ id }) => id === leader);
-      if (listed !== undefined && heard.every((url) => listed.peerUrls.includes(url))) this.#heard.clear();
-      return;
-    }
-    this.#leaderlessSince ??= now;
-    if (now - this.#leaderlessSince < LEADERLESS_ELECTIONS * this.#options.electionMs) return;
-    this.#leaderlessSince = now;
-    for (const peer of this.#peers.keys()) {
-      this.#options.askMembers(nodeId(peer)).then(
-        (members) => {
-          this.#atRest = null;
-          for (const { id, peerUrls } of members) if (id !== this.#self) this.#heard.set(id, peerUrls);
-        },
-        () => {
-          // Most members that don't answer are down, which the transport has logged. Another may answer.
-        },
-      );
-    }
   }
 
   #keepMembers(view: ProtocolView): void {

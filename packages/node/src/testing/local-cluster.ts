@@ -32,6 +32,14 @@ export class LocalCluster {
     change: Partial<NodeOptions> = {},
     prepare: (options: NodeOptions) => Promise<void> = () => Promise.resolve(),
   ): Promise<LocalCluster> {
+    const cluster = await LocalCluster.plan(size, change);
+    for (const options of cluster.#options.values()) await prepare(options);
+    await Promise.all([...cluster.#options.keys()].map((name) => cluster.run(name)));
+    return cluster;
+  }
+
+  /** The same cluster, of which no member runs yet. */
+  static async plan(size: number, change: Partial<NodeOptions> = {}): Promise<LocalCluster> {
     const cluster = new LocalCluster();
     const ports = await portsOf(size);
     const initial = ports.map(({ peer }, at) => ({ name: `m${at + 1}`, peerUrls: [urlOf(peer, change)] }));
@@ -40,9 +48,7 @@ export class LocalCluster {
       const urls = { listenPeerUrls: [urlOf(peer, change)], advertisePeerUrls: [urlOf(peer, change)] };
       const options = { ...cluster.defaults(name, { peer, client }), initialCluster: initial, ...urls, ...change };
       cluster.#options.set(name, options);
-      await prepare(options);
     }
-    await Promise.all(initial.map(({ name }) => cluster.run(name)));
     return cluster;
   }
 

@@ -1,0 +1,100 @@
+/** Connects a node's member with its disk, its transport and its protocol. */
+
+import { randomBytes } from "node:crypto";
+import type { Signature } from "@quorate/core";
+import type { Admission } from "./admission/admission.ts";
+import { listingOf } from "./admission/prepare.ts";
+import type { NodeOptions } from "./config/options.ts";
+import { memoryShares } from "./memory.ts";
+import type { Peers } from "./peers/index.ts";
+import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
+import type { Recording } from "./recording/index.ts";
+import { heapFullMs } from "./server/heap.ts";
+import type { Identity } from "./server/identity.ts";
+import { Member } from "./server/member.ts";
+import type { MemberEvents } from "./server/member-options.ts";
+import { ReplicatedStore } from "./server/replication.ts";
+import { monotonicClock } from "./shell/clock.ts";
+import type { Storage } from "./storage/index.ts";
+import type { Spans } from "./telemetry/spans.ts";
+import { version } from "./version.ts";
+
+const PENDING_MAX = 20_000;
+/** Announces to the others that this member reads the pages of a snapshot in encoded form. */
+export const ENCODED_PAGES = "encodedPages";
+/** The share of a snapshot's commands that stay in the log, for members that lack a few. */
+const KEPT_SHARE = 0.05;
+
+export type MemberParts<S extends Signature> = {
+  readonly recording: Recording<S> | null;
+  readonly runnable: Runnable<S>;
+  readonly options: NodeOptions;
+  readonly telemetry: { readonly member: MemberEvents };
+  readonly setup: ProtocolSetup;
+  readonly identity: Identity;
+  readonly storage: Storage<S["durable"]>;
+  readonly spans: Spans | null;
+};
+
+export function openMember<S extends Signature>(
+  { recording, runnable, options, telemetry, setup, identity, storage, spans }: MemberParts<S>,
+  peers: Peers,
+  admission: Admission,
+  clientUrls: () => readonly string[] | null,
+  onFailure: (error: unknown) => void,
+): Member {
+  const requestTimeoutMs = 5_000 + 2 * options.electionMs;
+  return new Member({
+    identity,
+    name: options.name,
+    clientUrls,
+    token: options.token,
+    version,
+    peers,
+    namedUrls: options.initialCluster.filter(({ name }) => name !== options.name).map(({ peerUrls }) => peerUrls),
+    onListed: (members, by) => admission.onListed(listingOf({ ...identity, members }), by),
+    replicate: (listener, forward) => {
+      const { durable } = storage;
+      if (durable === null) throw new Error("A member begins with what its disk holds.");
+      const { logBytes, changedBytes } = memoryShares();
+      return new ReplicatedStore<S>({
+        runnable,
+        protocol: recording?.protocol ?? runnable.protocol,
+        observer: recording?.observer() ?? null,
+        setup,
+        origin: `${identity.memberId}/${randomBytes(8).toString("hex")}`,
+        durable,
+        write: (state, committed) =>
+          spans?.run("flush", {}, () => storage.write(state, committed)) ?? storage.write(state, committed),
+        storage,
+        send: (to, message) => {
+          if (admission.isAdmitted) peers.send(to, message, runnable.isInOrder(message));
+        },
+        readsEncodedPages: (of) => peers.hasFeature(of, ENCODED_PAGES),
+        forward,
+        requestTimeoutMs,
+        pendingMax: PENDING_MAX,
+        compaction: { commands: options.snapshotCount, bytes: logBytes, changedBytes, kept: KEPT_SHARE },
+        clock: monotonicClock,
+        random: Math.random,
+        listener,
+        spans,
+      });
+    },
+    requestTimeoutMs,
+    electionMs: options.electionMs,
+    quotaBytes: options.quotaBytes,
+    memoryFullMs: heapFullMs,
+    strictReconfiguration: options.strictReconfiguration,
+    autoCompaction: options.autoCompaction,
+    diskSize: () => storage.size(),
+    isUnmarked: () => admission.isUnmarked,
+    onFounded: (origin, isFirst) => {
+      admission.onFounded(origin, isFirst);
+    },
+    clock: monotonicClock,
+    events: telemetry.member,
+    spans,
+    onFailure,
+  });
+}

@@ -1,0 +1,87 @@
+/** Members that are down while the list of members changes. None of them may keep a majority from working. */
+
+import { afterEach, expect, test } from "vitest";
+import { freePorts } from "../free-ports.ts";
+import { membersOf } from "../store/index.ts";
+import { LocalCluster } from "../testing/local-cluster.ts";
+import { read } from "../testing/reads.ts";
+
+let cluster: LocalCluster;
+
+afterEach(async () => {
+  await cluster.close();
+});
+
+/** Adds a learner and starts it. Returns its id. */
+async function join(name: string): Promise<string> {
+  const { advertisePeerUrls } = await cluster.prepare(name);
+  await cluster.node(await cluster.leader()).member.addMember(advertisePeerUrls, true);
+  return (await cluster.run(name)).member.memberId;
+}
+
+async function replace(old: string, by: string): Promise<void> {
+  const id = await join(by);
+  const { member, failed } = cluster.node(old);
+  await cluster.eventually(`${by} is promoted`, async () => (await member.promoteMember(id)).ok);
+  await cluster.remove(by, member.memberId);
+  await failed;
+  cluster.forget(old);
+}
+
+/** Stops `other`, so that the quorum needs `name`. */
+async function expectNeeded(name: string, other: string): Promise<void> {
+  await cluster.stop(other);
+  await cluster.write(name, "key", "written");
+  expect(await read(cluster.node(name), "key")).toBe("written");
+}
+
+test("a second voter is admitted while a learner is down", async () => {
+  cluster = await LocalCluster.start(1);
+  await join("m2");
+  await cluster.until("m2 has told its address", () => {
+    return membersOf(cluster.node("m1").member.store()).every(({ clientUrls }) => clientUrls.length > 0);
+  });
+  await cluster.stop("m2");
+  await cluster.node("m1").member.addMember((await cluster.prepare("m3")).advertisePeerUrls, false);
+  await cluster.run("m3");
+  await cluster.write("m3", "key", "written");
+  expect(await read(cluster.node("m1"), "key")).toBe("written");
+});
+
+test("a founder that starts late is admitted, though another founder has been replaced", async () => {
+  cluster = await LocalCluster.plan(3);
+  await Promise.all([cluster.run("m1"), cluster.run("m2")]);
+  await replace("m2", "m4");
+  await cluster.run("m3");
+  await cluster.leader();
+  await expectNeeded("m3", "m4");
+});
+
+test("a member comes back after all others have been replaced, if its flags name one of the new ones", async () => {
+  cluster = await LocalCluster.start(3);
+  await cluster.write("m3", "key", "first");
+  await cluster.stop("m3");
+  await replace("m1", "m4");
+  await replace("m2", "m5");
+  const initialCluster = cluster.optionsOf("m4").initialCluster.filter(({ name }) => ["m3", "m4"].includes(name));
+  await cluster.run("m3", { initialCluster, initialClusterState: "existing" });
+  await expectNeeded("m3", "m5");
+});
+
+test("a member comes back after all others have moved", async () => {
+  cluster = await LocalCluster.start(3);
+  await cluster.write("m3", "key", "first");
+  await cluster.stop("m3");
+  for (const name of ["m1", "m2"]) {
+    const urls = (await freePorts(1)).map((port) => `http://127.0.0.1:${port}`);
+    const { member } = cluster.node(name);
+    await cluster.eventually(`${name} has moved`, async () => {
+      return (await member.updateMember(member.memberId, urls)).ok;
+    });
+    await cluster.stop(name);
+    await cluster.run(name, { listenPeerUrls: urls, advertisePeerUrls: urls });
+    await cluster.write(name, "key", name);
+  }
+  await cluster.run("m3");
+  await expectNeeded("m3", "m2");
+});
