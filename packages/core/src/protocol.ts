@@ -111,7 +111,7 @@ export type Step<S extends Signature> = {
  * A protocol. All three functions are deterministic and total, and don't change their arguments.
  *
  * They throw only if an invariant of the node's own state does not hold, which no input can cause while the code is right.
- * Wrong input from outside is rejected by the protocol's rules.
+ * Input of the right form but with wrong content is rejected by the protocol's rules. The caller checks the form.
  */
 export interface Protocol<S extends Signature> {
   readonly name: string;

@@ -29,7 +29,7 @@ import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { emitTest } from "./emit-test.ts";
 import { interruption } from "./interruption.ts";
-import { withOnly } from "../gate/jobs.ts";
+import { resultOfOnly, withOnly } from "../gate/jobs.ts";
 import { asUserErrors, buildSpec, runSpec } from "../run-spec.ts";
 import { pictureLines, savePicture, savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
@@ -104,7 +104,8 @@ async function searchAgain(
   const onProgress = (progress: Progress): void => console.progress(name, progress);
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(length, kind) };
   const only = withOnly(spec, property);
-  const result = await runSpec(name, only, parameters, limits, { onProgress, signal: interruption() });
+  const found = await runSpec(name, only, parameters, limits, { onProgress, signal: interruption() });
+  const result = resultOfOnly(found, property);
   console.clearProgress();
   reportTrace(console, result);
   const drawing = { title: name, subject: () => buildSpec(name, only, parameters), options };

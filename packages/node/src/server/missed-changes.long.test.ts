@@ -74,9 +74,10 @@ test("a member comes back after all others have moved", async () => {
   await cluster.stop("m3");
   for (const name of ["m1", "m2"]) {
     const urls = (await freePorts(1)).map((port) => `http://127.0.0.1:${port}`);
-    const { member } = cluster.node(name);
+    const { memberId } = cluster.node(name).member;
+    // Only the leader is sure to hear of the commit, since it sends to the new address from then on.
     await cluster.eventually(`${name} has moved`, async () => {
-      return (await member.updateMember(member.memberId, urls)).ok;
+      return (await cluster.node(await cluster.leader()).member.updateMember(memberId, urls)).ok;
     });
     await cluster.stop(name);
     await cluster.run(name, { listenPeerUrls: urls, advertisePeerUrls: urls });
