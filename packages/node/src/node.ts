@@ -3,15 +3,7 @@
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
 import { openAdmission } from "./admission/open.ts";
-import {
-  demandFirst,
-  demandOwn,
-  demandProtocol,
-  demandWelcome,
-  listingOf,
-  recordOf,
-  warnOfMove,
-} from "./admission/prepare.ts";
+import { demandFirst, demandOwn, demandProtocol, demandWelcome, recordOf, warnOfMove } from "./admission/prepare.ts";
 import type { AdmissionRecord } from "./admission/record.ts";
 import { openApi } from "./api/index.ts";
 import type { Api, ApiMetrics, WatchFigures } from "./api/index.ts";
@@ -215,7 +207,12 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     announce = resolve;
   });
   let member: Member | null = null;
-  const admission = openAdmission({ ...given, log, onRefused: (error) => fail(error) });
+  const admission = openAdmission({
+    ...given,
+    log,
+    voters: () => member?.view.voters ?? [],
+    onRefused: (error) => fail(error),
+  });
   const peers = await openPeers({
     self: nodeId(identity.memberId),
     clusterId: identity.clusterId,
@@ -237,7 +234,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     onLoss: (peer) => member?.onLoss(peer),
     onPeerChange: (peer, isConnected) => {
       log.info({ peer, isConnected }, isConnected ? "connected to a peer" : "lost the connection to a peer");
-      if (isConnected) member?.onConnected(peer);
+      if (isConnected) member?.onConnected(peer, admission.isAdmitted);
     },
     log,
   });

@@ -52,7 +52,7 @@ export function openMember<S extends Signature>(
     version,
     peers,
     namedUrls: options.initialCluster.filter(({ name }) => name !== options.name).map(({ peerUrls }) => peerUrls),
-    onListed: (members, by) => admission.onListed(listingOf({ ...identity, members }), by),
+    onListed: (members, by) => admission.onListed(by, listingOf({ ...identity, members })),
     replicate: (listener, forward) => {
       const { durable } = storage;
       if (durable === null) throw new Error("A member begins with what its disk holds.");

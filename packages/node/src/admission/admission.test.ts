@@ -7,6 +7,7 @@ import { Admission } from "./admission.ts";
 import { AdmissionError } from "./error.ts";
 import { newRecord } from "./record.ts";
 import type { AdmissionRecord, Standing } from "./record.ts";
+import type { Listing } from "./rules.ts";
 
 const IDS = ["m1", "m2", "m3", "m4", "m5"];
 
@@ -36,6 +37,7 @@ class Place {
         this.record = record;
       },
       others: this.#others,
+      voters: () => [this.id, ...this.#others],
       onAdmitted: () => undefined,
       onUnable: () => {
         this.waits += 1;
@@ -49,10 +51,12 @@ class Place {
   }
 
   /** Connects to another member. Returns the reason why they can't communicate, or null. */
-  meet(other: Place): string | null {
+  meet(other: Place, listing: Listing = { own: "new", others: this.#others }): string | null {
     const answer = other.admission.answer(this.id, this.admission.question());
     if (answer === null) throw new Error("An introduction was not answered.");
-    return this.admission.onAnswer(other.id, answer);
+    const reason = this.admission.onAnswer(other.id, answer);
+    if (reason === null) this.admission.onListed(other.id, listing);
+    return reason;
   }
 }
 
@@ -99,19 +103,37 @@ describe("new directories", () => {
     expect(c.isAdmitted).toBe(true);
   });
 
-  test("a late member is admitted by a majority of those in a newer list, unless that says it has started", () => {
-    const [late, other] = [new Place("m1", 3), new Place("m2", 3, "admitted")];
-    const newer = new Place("m4", 4, "admitted");
-    const listing = { others: ["m2", "m4"], hasStarted: false };
-    late.meet(other);
-    late.admission.onListed(listing, "m2");
-    late.admission.onListed({ others: [], hasStarted: false }, "m2");
-    late.meet(newer);
-    expect([late.isAdmitted, late.errors]).toEqual([false, []]);
-    late.admission.onListed({ ...listing, hasStarted: true }, "m2");
-    expect([late.isAdmitted, late.errors]).toEqual([false, [expect.any(AdmissionError)]]);
-    late.admission.onListed(listing, "m2");
-    expect(late.isAdmitted).toBe(true);
+  describe("after the members have changed", () => {
+    /** A new directory of m1, after it has met members with these lists of other voters. */
+    function afterMeeting(lists: { readonly [id: string]: string }, own: Listing["own"] = "new"): Place {
+      const place = new Place("m1", 4, "joining");
+      for (const [id, others] of Object.entries(lists)) {
+        place.meet(new Place(id, 5, "admitted"), { own, others: others.split(" ") });
+      }
+      return place;
+    }
+
+    test("a majority of the present voters admits it", () => {
+      expect(afterMeeting({ m2: "m2 m5", m5: "m2 m5" }).isAdmitted).toBe(true);
+      expect(afterMeeting({ m2: "m2 m5" }).isAdmitted).toBe(false);
+    });
+
+    test("a majority of an old list does not, if one of them knows of later voters", () => {
+      expect(afterMeeting({ m2: "m2 m3 m4", m3: "m2 m3 m4 m5 m6" }).isAdmitted).toBe(false);
+      expect(afterMeeting({ m2: "m2 m3 m4", m3: "m2 m3 m4" }).isAdmitted).toBe(true);
+    });
+
+    test("a list from before its addition only confirms one that has it", () => {
+      const place = afterMeeting({ m2: "m2 m3", m3: "m2 m3" }, "missing");
+      expect(place.isAdmitted).toBe(false);
+      place.admission.onListed("m2", { own: "new", others: ["m2", "m3"] });
+      expect(place.isAdmitted).toBe(true);
+    });
+
+    test("a list in which its member has started refuses it", () => {
+      const { isAdmitted, errors } = afterMeeting({ m2: "m2" }, "started");
+      expect([isAdmitted, errors]).toEqual([false, [expect.any(AdmissionError)]]);
+    });
   });
 
   test("a joining member is admitted by the existing ones", () => {
@@ -182,6 +204,14 @@ describe("a lost directory", () => {
 });
 
 describe("another history", () => {
+  test("of members that are no longer voters does not stop a member", () => {
+    const place = new Place("m1", 3, "admitted", "one");
+    for (const id of ["m4", "m5", "m2"]) expect(place.meet(new Place(id, 5, "admitted", "other"))).not.toBeNull();
+    expect(place.errors).toEqual([]);
+    place.meet(new Place("m3", 5, "admitted", "other"));
+    expect(place.errors).toEqual([expect.any(AdmissionError)]);
+  });
+
   test("an old directory is refused by a recreated cluster, and its member stops", () => {
     const [, , old] = placesOf(3) as [Place, Place, Place];
     const before = [...placesOf(2), old];

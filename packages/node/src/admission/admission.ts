@@ -9,8 +9,9 @@
 import type { Plain } from "@quorate/core";
 import type { MemberId } from "../store/types.ts";
 import { AdmissionError, reasonOf } from "./error.ts";
-import type { AdmissionRecord, Standing } from "./record.ts";
-import { isSupported, majorityOf, mismatchOf, mismatchOfDirectory } from "./rules.ts";
+import type { AdmissionRecord } from "./record.ts";
+import { isFounder, isSupported, majorityOf, mismatchOf, mismatchOfDirectory } from "./rules.ts";
+import type { Listing } from "./rules.ts";
 import { introductionOf, questionOf, readIntroduction, readReception } from "./introduction.ts";
 import type { Introduction, Mismatch, Reception } from "./introduction.ts";
 
@@ -20,8 +21,10 @@ export type AdmissionOptions = {
   readonly record: AdmissionRecord;
   /** Writes a changed record to disk. */
   readonly write: (record: AdmissionRecord) => void;
-  /** The other members that decide whether a new directory takes part. */
+  /** The other voters at the time when the directory was made. */
   readonly others: readonly MemberId[];
+  /** The voters as this member knows them now. */
+  readonly voters: () => readonly MemberId[];
   /** Called when the directory begins to take part, but not if it did from the start. */
   readonly onAdmitted: () => void;
   /** Called for each connection to a member of an earlier version, which can't admit this one, until others have. */
@@ -29,9 +32,6 @@ export type AdmissionOptions = {
   /** Called if this member can't take part with this directory. */
   readonly onRefused: (error: AdmissionError) => void;
 };
-
-/** What another member's list says about this one: who would admit it today, and whether it has started before. */
-export type Listing = { readonly others: readonly MemberId[]; readonly hasStarted: boolean };
 
 /**
  * The answers of earlier versions, which do not know the question. Their members have no directory ids. Members compare these
@@ -47,6 +47,8 @@ export class Admission {
   #record: AdmissionRecord;
   /** The members that have recorded this directory, and whether they were founding at that time. */
   readonly #support = new Map<MemberId, boolean>();
+  /** The latest list of each member. */
+  readonly #listings = new Map<MemberId, Listing>();
   /** The members whose data don't belong to the same history. */
   readonly #mismatched = new Set<MemberId>();
 
@@ -111,15 +113,16 @@ export class Admission {
     return null;
   }
 
-  /**
-   * The members may have changed since the directory was made, so that too few of those are left who could admit it. The present
-   * ones do that then, by the same rules as for a member that joins now.
-   */
-  onListed(listing: Listing | null, by: MemberId): void {
-    if (this.isAdmitted || listing === null) return;
-    const mismatch = mismatchOfDirectory(!listing.hasStarted);
-    if (mismatch !== null) this.#refuse(mismatch, [by]);
-    else if (listing.others.length > 0) this.#review("joining", listing.others);
+  /** Handles another member's list of members, which may differ from the one with which this directory was made. */
+  onListed(by: MemberId, listing: Listing): void {
+    if (this.isAdmitted) return;
+    const mismatch = mismatchOfDirectory(listing.own !== "started");
+    if (mismatch !== null) {
+      this.#refuse(mismatch, [by]);
+      return;
+    }
+    this.#listings.set(by, listing);
+    this.#review();
   }
 
   /** The same as `onAnswer` if there was an error instead. Only an earlier version may lack an answer. */
@@ -164,20 +167,22 @@ export class Admission {
     }
     this.#mismatched.add(other.member);
     // A member that already takes part continues while it may be the others that are wrong.
-    if (this.#mismatched.size >= majorityOf(this.#options.others.length + 1)) {
-      this.#refuse("otherHistory", [...this.#mismatched]);
-    }
+    // Removed members may have begun a history of their own, so only voters count.
+    const voters = this.#options.voters();
+    const against = voters.filter((id) => this.#mismatched.has(id));
+    if (against.length >= majorityOf(voters.length)) this.#refuse("otherHistory", against);
   }
 
   #refuse(mismatch: Mismatch, by: readonly MemberId[]): void {
     this.#options.onRefused(new AdmissionError(mismatch, this.#options.self, this.#options.dataDir, by));
   }
 
-  #review(standing: Standing = this.#record.standing, others: readonly MemberId[] = this.#options.others): void {
+  #review(): void {
     if (this.isAdmitted) return;
-    const all = others.filter((id) => this.#support.has(id));
-    const founding = all.filter((id) => this.#support.get(id) === true);
-    if (!isSupported(standing, { others: others.length, all: all.length, founding: founding.length })) return;
+    const { others } = this.#options;
+    const founding = others.filter((id) => this.#support.get(id) === true).length;
+    const recorded = new Map([...this.#listings].filter(([id]) => this.#support.has(id)));
+    if (!isFounder(this.#record.standing, others.length, founding) && !isSupported(recorded)) return;
     this.#change({ standing: "admitted" });
     this.#options.onAdmitted();
   }

@@ -4,6 +4,7 @@ import type { PeerLog } from "../peers/index.ts";
 import type { NodeOptions } from "../config/options.ts";
 import { namesOtherFounders } from "../server/bootstrap.ts";
 import type { Identity } from "../server/identity.ts";
+import type { MemberId } from "../store/types.ts";
 import { Admission } from "./admission.ts";
 import { othersOf } from "./prepare.ts";
 import { writeRecord } from "./record.ts";
@@ -14,9 +15,10 @@ export function openAdmission(given: {
   readonly identity: Identity;
   readonly admission: AdmissionRecord;
   readonly log: PeerLog;
+  readonly voters: () => readonly MemberId[];
   readonly onRefused: (error: Error) => void;
 }): Admission {
-  const { options, identity, admission: record, log, onRefused } = given;
+  const { options, identity, admission: record, log, voters, onRefused } = given;
   const { dataDir } = options;
   if (record.standing !== "admitted") {
     const text = "the data directory is new: this member takes part once enough of the others have noted that";
@@ -40,6 +42,7 @@ export function openAdmission(given: {
       writeRecord(dataDir, changed);
     },
     others: othersOf(identity),
+    voters,
     onAdmitted: () => {
       log.info({ dataDir }, "this member is admitted to the cluster");
     },

@@ -7,12 +7,12 @@ import { IdentityError } from "../server/identity.ts";
 import type { PeerLog } from "../peers/index.ts";
 import type { Identity } from "../server/identity.ts";
 import type { Member, MemberId } from "../store/types.ts";
-import type { Listing } from "./admission.ts";
 import { AdmissionError, replacing } from "./error.ts";
 import { newRecord, readRecord, writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { introductionOf, questionOf, readReception } from "./introduction.ts";
 import { mismatchOfDirectory } from "./rules.ts";
+import type { Listing } from "./rules.ts";
 
 /** Sends a question to the member at these addresses. */
 type Ask = (urls: readonly string[], question: Plain) => Promise<Plain>;
@@ -138,10 +138,11 @@ export function othersOf({ memberId, bootstrap, members }: Identity): readonly M
   return (started.length > 0 ? started : others).map(({ id }) => id);
 }
 
-/** What a list of members means for a new directory of the member `memberId`. Null if that is not in the list. */
-export function listingOf(identity: Identity): Listing | null {
+/** What a list of members means for a new directory of the member `memberId`. */
+export function listingOf(identity: Identity): Listing {
   const own = identity.members.find(({ id }) => id === identity.memberId);
-  return own === undefined ? null : { others: othersOf(identity), hasStarted: hasStarted(own) };
+  const others = othersOf(identity);
+  return own === undefined ? { own: "missing", others } : { own: hasStarted(own) ? "started" : "new", others };
 }
 
 /** The other members know a member's client URLs only from that member itself. */

@@ -6,11 +6,13 @@
  * cases:
  *
  * - A majority of the other voters has recorded that the id belongs to this directory. Each does so once for an id, and two
- *   majorities have a member in common, so no second directory can get there.
+ *   majorities have a member in common, so no second directory can get there. All of this majority must name the same
+ *   voters: a member that was down has an old list, whose majorities need not have a member in common with later ones.
  * - At the beginning of a cluster, a majority of all members, including this one, were new when they met. Then no promise of
  *   any of them can be lost.
  */
 
+import type { MemberId } from "../store/types.ts";
 import type { AdmissionRecord, Standing } from "./record.ts";
 import type { Introduction, Mismatch } from "./introduction.ts";
 
@@ -39,13 +41,24 @@ function differs(one: string | null, other: string | null): boolean {
   return one !== null && other !== null && one !== other;
 }
 
-/** The number of other members that have recorded this directory, and of those that were founding at that time. */
-export type Support = { readonly others: number; readonly all: number; readonly founding: number };
+/** Whether a new directory begins the cluster: alone, or with the `founding` ones of the `others`, which were new when it met them. */
+export function isFounder(standing: Standing, others: number, founding: number): boolean {
+  return others === 0 || (standing === "founding" && founding + 1 >= majorityOf(others + 1));
+}
 
-/** Whether a new directory takes part from now on. */
-export function isSupported(standing: Standing, { others, all, founding }: Support): boolean {
-  if (others === 0 || all >= majorityOf(others)) return true;
-  return standing === "founding" && founding + 1 >= majorityOf(others + 1);
+/** What a list of members says about a new directory: whether its member is in it, and which other members decide. */
+export type Listing = { readonly own: "missing" | "new" | "started"; readonly others: readonly MemberId[] };
+
+/** Whether a new directory takes part in a cluster that has begun. @param recorded the lists of the members that have recorded it */
+export function isSupported(recorded: ReadonlyMap<MemberId, Listing>): boolean {
+  return [...recorded.values()].some(({ own, others }) => {
+    const agreeing = others.filter((id) => isSameSet(recorded.get(id)?.others ?? [], others));
+    return own === "new" && agreeing.length >= majorityOf(others.length);
+  });
+}
+
+function isSameSet(a: readonly MemberId[], b: readonly MemberId[]): boolean {
+  return a.length === b.length && a.every((id) => b.includes(id));
 }
 
 export function majorityOf(members: number): number {

@@ -8,7 +8,7 @@ import type { NodeId } from "@quorate/core";
 import type { Peers } from "../peers/index.ts";
 import type { ProtocolView } from "../protocols/index.ts";
 import type { Clock } from "../shell/clock.ts";
-import { membersOf } from "../store/index.ts";
+import { isRemoved, membersOf } from "../store/index.ts";
 import type { Member, MemberId } from "../store/types.ts";
 import type { Identity } from "./identity.ts";
 import { takesPart } from "./reconfiguration.ts";
@@ -24,6 +24,8 @@ export type AddressBookOptions = {
   readonly namedUrls?: readonly Urls[];
   /** The members known to another member, or to whoever of this cluster is at some addresses. */
   readonly askMembers: (of: NodeId | { readonly urls: Urls }) => Promise<readonly Member[]>;
+  /** Tells a member the addresses of this one. */
+  readonly tellUrls: (to: NodeId, peerUrls: Urls) => Promise<unknown>;
   readonly electionMs: number;
   readonly clock: Clock;
 };
@@ -42,6 +44,8 @@ export class AddressBook {
   /** The addresses that members have told as their own, until the list has them too. */
   readonly #told = new Map<MemberId, Urls>();
   #leaderlessSince: number | null = null;
+  /** This member's addresses in the list. */
+  #own: Urls | null = null;
 
   /** @param onNews called if the next turn has something to do */
   constructor(options: AddressBookOptions, onNews: () => void) {
@@ -55,7 +59,27 @@ export class AddressBook {
     return this.#heard.size === 0;
   }
 
-  /** A member that has connected tells where it is. If it has moved, this one could otherwise hear it, but never answer. */
+  /** Tells a member where this one is. If that has missed a move, it could otherwise hear this one, but never answer. */
+  tell(to: NodeId): void {
+    if (this.#own === null) return;
+    this.#options.tellUrls(to, this.#own).catch(() => {
+      // It runs an earlier version, or the next connection tells it.
+    });
+  }
+
+  /** Asks for another list of members. */
+  ask(whom: NodeId | { readonly urls: Urls }): void {
+    this.#options.askMembers(whom).then(
+      (members) => {
+        for (const { id, peerUrls } of members) if (id !== this.#self) this.#heard.set(id, peerUrls);
+        this.#onNews();
+      },
+      () => {
+        // Most members that don't answer are down, which the transport has logged. Another may answer.
+      },
+    );
+  }
+
   onTold(by: MemberId, peerUrls: Urls): void {
     this.#told.set(by, peerUrls);
     this.#onNews();
@@ -65,6 +89,8 @@ export class AddressBook {
   onTurn(view: ProtocolView): void {
     if (view.leader === null) this.#askIfDue();
     else this.#onLed(view.leader);
+    this.#tellIfMoved();
+    for (const id of this.#heard.keys()) if (isRemoved(this.#options.replication().store, id)) this.#heard.delete(id);
     for (const [id, peerUrls] of this.#told) if (this.#isListedAt(id, peerUrls)) this.#told.delete(id);
     const present = this.#addresses(view);
     for (const [id, peerUrls] of present) {
@@ -78,6 +104,13 @@ export class AddressBook {
       this.#told.delete(id);
       this.#options.peers.removePeer(nodeId(id));
     }
+  }
+
+  /** A member that was moved while it was down has told its old addresses first. */
+  #tellIfMoved(): void {
+    const before = this.#own;
+    this.#own = this.#listed().find(({ id }) => id === this.#self)?.peerUrls ?? null;
+    if (before?.join(" ") !== this.#own?.join(" ")) for (const id of this.#peers.keys()) this.tell(nodeId(id));
   }
 
   #listed(): readonly Member[] {
@@ -116,23 +149,14 @@ export class AddressBook {
    * So it asks the members that it knows. All of them may have been replaced, so it also asks those that its flags name.
    */
   #askIfDue(): void {
-    const { clock, electionMs, askMembers, namedUrls = [] } = this.#options;
+    const { clock, electionMs, namedUrls = [] } = this.#options;
     const now = clock.now();
     this.#leaderlessSince ??= now;
     if (now - this.#leaderlessSince < LEADERLESS_ELECTIONS * electionMs) return;
     this.#leaderlessSince = now;
     const known = new Set([...this.#peers.values()].flat());
     const unknown = namedUrls.filter((urls) => !urls.some((url) => known.has(url)));
-    for (const whom of [...[...this.#peers.keys()].map(nodeId), ...unknown.map((urls) => ({ urls }))]) {
-      askMembers(whom).then(
-        (members) => {
-          for (const { id, peerUrls } of members) if (id !== this.#self) this.#heard.set(id, peerUrls);
-          this.#onNews();
-        },
-        () => {
-          // Most members that don't answer are down, which the transport has logged. Another may answer.
-        },
-      );
-    }
+    for (const id of this.#peers.keys()) this.ask(nodeId(id));
+    for (const urls of unknown) this.ask({ urls });
   }
 }

@@ -107,6 +107,18 @@ describe("a command that members have no memory for", () => {
     expect([puts(300), puts(500), puts(300, true)].map(isBorne)).toEqual([true, false, false]);
   });
 
+  test("is refused if it reads its own puts too often, and only those count that a read can find", () => {
+    const own = Array.from({ length: 100 }, (_, at) => put(`own/${at}`, value));
+    const reading = (read: RangeOp, count: number): TxnOp => ({
+      ...txn(),
+      success: [...own, ...Array.from({ length: count }, () => read)],
+    });
+    const large = [reading(get("own/", "own0"), 4), reading(get("own/", "\0"), 4), reading(get("own/7"), 400)];
+    expect(large.map(isBorne)).toEqual([false, false, false]);
+    const small = [reading(get("own/", "own0"), 3), reading(get("own/7"), 300), reading(get("other", "own"), 400)];
+    expect(small.map(isBorne)).toEqual([true, true, true]);
+  });
+
   test("is refused if it reads too many long keys, also without their values", () => {
     const long = after(...keys.map(({ key }) => put(key.padEnd(1_000, "k"), "")));
     const command = txn(get("key/", "key0", { keysOnly: true }), put("a", "1"));
@@ -181,6 +193,13 @@ describe("a transaction that goes through the same keys again and again", () => 
     expect(isTooMuchWork(store, asking(128))).toBe(false);
     expect(isRefused({ ...txn(), compare: apart })).toBe(false);
     expect(isRefused({ ...txn(asking(5)), failure: [asking(5)] })).toBe(false);
+  });
+
+  test("is refused if these are its own puts, or many small keys", () => {
+    const puts = Array.from({ length: 10_000 }, (_, at) => put(`k${at}`, ""));
+    const reads = Array.from({ length: 2_000 }, () => get("k", "l", { limit: 1, minModRevision: 1 }));
+    expect(isTooMuchWork(after(), { ...txn(), success: [...puts, ...reads] })).toBe(true);
+    expect(isTooMuchWork(run(after(), { ...txn(), success: puts }).state, { ...txn(), success: reads })).toBe(true);
   });
 
   test.each<[Partial<RangeOp>, boolean]>([

@@ -5,7 +5,7 @@
 
 import type { Plain } from "@quorate/core";
 import { memoryShares } from "../memory.ts";
-import { reachAtWorst, reachOf, scannedBytesOf, scansIn, sizeOf } from "../store/index.ts";
+import { passWorkOf, reachAtWorst, reachOf, scansIn, scanWorkOf } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
 import type { ClientCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
@@ -18,9 +18,9 @@ const PARTS_MAX = VALUES_MAX - 128 * 1024;
 
 const ANSWER_BYTES = memoryShares().answerBytes;
 
-/** A transaction may go through all data so many times. In a small store it may do so more often, up to `SCANNED_BYTES`. */
+/** A transaction may go through all data so many times. In a small store it may do so more often, up to `WORK_MAX`. */
 const PASSES_MAX = 8;
-const SCANNED_BYTES = 4 * 1024 ** 3;
+const WORK_MAX = 4 * 1024 ** 3;
 
 /** @throws MemberError `tooLarge`, `tooMuchData` or `tooMuchWork` */
 export function demandFitting(store: StoreState, command: ClientCommand): void {
@@ -54,10 +54,10 @@ export function isBearable(store: StoreState, command: ClientCommand, bytesMax: 
 }
 
 /** Whether the command reads the same data so often that later commands would wait too long, and so would the next start. */
-export function isTooMuchWork(store: StoreState, command: ClientCommand, bytesMax: number = SCANNED_BYTES): boolean {
-  if (command.type === "sessionRequest") return isTooMuchWork(store, command.command, bytesMax);
+export function isTooMuchWork(store: StoreState, command: ClientCommand, workMax: number = WORK_MAX): boolean {
+  if (command.type === "sessionRequest") return isTooMuchWork(store, command.command, workMax);
   if (command.type !== "txn" || scansIn(command) <= PASSES_MAX) return false;
-  return scannedBytesOf(store, command) > Math.max(bytesMax, PASSES_MAX * sizeOf(store));
+  return scanWorkOf(store, command) > Math.max(workMax, PASSES_MAX * passWorkOf(store));
 }
 
 /** Whether these two depend on the store. A member that lags behind would then judge by too little data, so it has to catch up first. */

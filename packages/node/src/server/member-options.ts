@@ -47,7 +47,7 @@ export type MemberOptions = {
   readonly peers: Pick<Peers, "ask" | "setPeer" | "removePeer" | "status">;
   /** The addresses of the other members in `--initial-cluster`. */
   readonly namedUrls?: readonly (readonly string[])[];
-  /** Called with the list of another member, which this one asks for while it has no leader. */
+  /** Called with the list of another member, which this one asks for while it has no leader or is not admitted. */
   readonly onListed?: (members: readonly Member[], by: MemberId) => void;
   readonly replicate: (
     listener: ReplicationListener,

@@ -130,6 +130,9 @@ export class Member implements Backend {
       replication: () => this.#replication,
       propose: (command) => this.propose(command),
       askMembers: (of) => this.#askMembers(of),
+      tellUrls: (to, peerUrls) => {
+        return options.peers.ask(to, { type: "addresses", peerUrls } satisfies Question, options.requestTimeoutMs);
+      },
       mayChange: (change) => this.#mayChange(change),
     });
     this.#replication = options.replicate(this.#listener(), (leader, commands) => {
@@ -268,14 +271,10 @@ export class Member implements Backend {
     this.#replication.reportLoss(to);
   }
 
-  /** Tells a member where this one is, since it may have missed a move. */
-  onConnected(to: NodeId): void {
-    const own = membersOf(this.store()).find(({ id }) => id === this.memberId);
-    if (own === undefined) return;
-    const question: Question = { type: "addresses", peerUrls: own.peerUrls };
-    this.#options.peers.ask(to, question, this.#options.requestTimeoutMs).catch(() => {
-      // It runs an earlier version, or the next connection tells it.
-    });
+  /** Called for each new connection to another member. A member that is not admitted yet needs its list. */
+  onConnected(to: NodeId, isAdmitted: boolean): void {
+    this.#membership.addresses.tell(to);
+    if (!isAdmitted) this.#membership.addresses.ask(to);
   }
 
   /** Accepts a message of the protocol. */

@@ -103,6 +103,7 @@ class Rig {
         this.note(`propose ${command.type}`);
         return this.carryOut(command);
       },
+      tellUrls: () => Promise.resolve(),
       askMembers: (of) => {
         if (typeof of !== "string") throw new Error("No addresses are named here.");
         this.note(`ask ${of}`);

@@ -13,7 +13,7 @@ export { isSorted, keysInParts, surveyOf } from "./long-range.ts";
 export { range, rangeInSlices } from "./range.ts";
 export { wantsAll } from "./range-order.ts";
 export { isCrowdedFor, leastBytesOf, reachAtWorst, reachOf } from "./reach.ts";
-export { scannedBytesOf, scansIn } from "./scans.ts";
+export { passWorkOf, scansIn, scanWorkOf } from "./scans.ts";
 export { receivedChunk, sentChunk } from "./sent-chunks.ts";
 export { contentOf, pageOf, pagesOf, withChunksOf } from "./snapshot.ts";
 export { alarmsOf, compactedOf, keyCountOf, leaseGrantOf, leaseOf, leasesOf, leaseTtlOf } from "./state.ts";

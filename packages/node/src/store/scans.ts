@@ -1,19 +1,33 @@
 /** How much data a transaction goes through without keeping it. That needs no memory, but later commands wait for it. */
 
-import { OVERHEAD_BYTES } from "./orders.ts";
+import { OwnPuts } from "./own-puts.ts";
 import { isFiltered, isLimitedFirst, orderOf } from "./range-order.ts";
 import { bytesIn, pastBytesIn } from "./reach.ts";
+import { sizeOf } from "./state.ts";
 import type { StoreState } from "./state.ts";
 import type { KeyRange, RangeOp, StoreOp } from "./types.ts";
-import { changesSince } from "./versions.ts";
+import { changesSince, countNow, pastCount } from "./versions.ts";
 
-/** The approximate size in bytes, or more, O(log n) for each condition and operation. */
-export function scannedBytesOf(state: StoreState, op: StoreOp): number {
+/** Work is counted in bytes that are read. Each key counts as so many more, since small keys take long too. */
+const KEY_WORK = 256;
+
+function workOf(count: number, bytes: number): number {
+  return count * KEY_WORK + bytes;
+}
+
+/** The approximate work of an operation, or more, O(log n) for each of its parts. */
+export function scanWorkOf(state: StoreState, op: StoreOp): number {
+  const own = new OwnPuts(op);
   return sumOverScans(
     op,
-    (condition) => bytesIn(state, condition),
-    (range) => bytesScannedBy(state, range),
+    (condition) => workOf(countNow(state, condition), bytesIn(state, condition)),
+    (range) => workOfRead(state, own, range),
   );
+}
+
+/** The work of going through the whole store once. */
+export function passWorkOf(state: StoreState): number {
+  return workOf(state.current.count + state.history.count, sizeOf(state));
 }
 
 /** The number of conditions and reads that may go through all keys of a range. */
@@ -50,9 +64,11 @@ function endsEarly(op: RangeOp): boolean {
   return op.limit > 0 && isInOrder && !isFiltered(op);
 }
 
-function bytesScannedBy(state: StoreState, op: RangeOp): number {
-  if (op.revision <= 0) return bytesIn(state, op);
-  const versions = bytesIn(state, op) + pastBytesIn(state, op);
+function workOfRead(state: StoreState, own: OwnPuts, op: RangeOp): number {
+  const { count, bytes } = own.within(op);
+  const now = workOf(countNow(state, op) + count, bytesIn(state, op) + bytes);
+  if (op.revision <= 0) return now;
+  const versions = now + workOf(pastCount(state, op), pastBytesIn(state, op));
   // See `countAt`.
-  return endsEarly(op) ? Math.min(versions, changesSince(state, op.revision) * OVERHEAD_BYTES) : versions;
+  return endsEarly(op) ? Math.min(versions, workOf(changesSince(state, op.revision) + own.count, 0)) : versions;
 }

@@ -123,7 +123,8 @@ export function changesSince({ changes, deletions }: StoreState, revision: numbe
   return deletions.reduce((sum, { revision: at, keys }) => sum + (at > revision ? keys.count : 0), recorded);
 }
 
-function pastCount({ history }: StoreState, { key, rangeEnd }: KeyRange): number {
+/** The number of replaced and deleted versions in a range, O(log n). */
+export function pastCount({ history }: StoreState, { key, rangeEnd }: KeyRange): number {
   const end = rangeEnd === "\0" ? history.count : rank(byVersion, history, { key: rangeEnd, modRevision: 0 });
   return Math.max(0, end - rank(byVersion, history, { key, modRevision: 0 }));
 }
