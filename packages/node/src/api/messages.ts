@@ -140,7 +140,7 @@ export type SnapshotResponse = Headed & { readonly remainingBytes: number; reado
 
 export type WatchResponse = {
   readonly header?: ResponseHeader;
-  readonly watchId?: number;
+  readonly watchId?: number | Int64;
   readonly created?: boolean;
   readonly canceled?: boolean;
   readonly compactRevision?: number;

@@ -1,7 +1,7 @@
 /** Turns handlers of messages into methods that receive and return bytes. */
 
 import { codecOf } from "./codec.ts";
-import { MEMBER_FAULTS, REQUEST_ERRORS, fail, isExpected } from "./errors.ts";
+import { MEMBER_FAULTS, REQUEST_ERRORS, fail, isExpected, statusOf } from "./errors.ts";
 import { UNREAD_MS } from "./member.ts";
 import type { ApiMember } from "./member.ts";
 import { bytesOfAnswer } from "./transport/transport.ts";
@@ -94,10 +94,16 @@ export type Requests<Request> = {
   closed(): void;
 };
 
+/** @param open its `fail` ends the call with an error that comes after `message` has returned */
 export function stream<Request extends object, Response extends object>(
   member: ApiMember,
   { service, method }: Name,
-  open: (send: (response: Response) => boolean, stream: ServerStream, context: CallContext) => Requests<Request>,
+  open: (
+    send: (response: Response) => boolean,
+    stream: ServerStream,
+    context: CallContext,
+    fail: (error: unknown) => void,
+  ) => Requests<Request>,
 ): NamedMethod {
   const { decode, encode } = codecOf<Request, Response>(service, method);
   const path = `/${service}/${method}`;
@@ -106,7 +112,8 @@ export function stream<Request extends object, Response extends object>(
     {
       kind: "stream",
       open: (server, context): StreamHandler => {
-        const handler = open((response) => server.send(encode(response)), server, context);
+        const end = (error: unknown): void => server.finish(statusOf(reported(member, path, error)));
+        const handler = open((response) => server.send(encode(response)), server, context, end);
         const message = async (bytes: Uint8Array): Promise<void> => {
           try {
             await handler.message(decode(bytes));

@@ -1,7 +1,8 @@
 /** The services, called with grpc-js over both transports. */
 
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { MemberFault } from "../server/backend.ts";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { MemberError } from "../server/backend.ts";
+import type { LeaseLife, MemberFault } from "../server/backend.ts";
 import { MEMBER_FAULTS } from "./errors.ts";
 import { hashKv } from "../store/index.ts";
 import { put as putOp, txn } from "../store/testing/requests.ts";
@@ -282,6 +283,20 @@ describe.each([
     ]);
     stream.halfClose();
     expect(await stream.ended()).toBe("OK");
+  });
+
+  test("the renewals of a stream are under way together, and are answered in order until one fails", async () => {
+    const ends: ((life: Promise<LeaseLife>) => void)[] = [];
+    vi.spyOn(served.backend, "keepLeaseAlive").mockImplementation(() => new Promise((resolve) => ends.push(resolve)));
+    const stream = client.stream("Lease", "LeaseKeepAlive");
+    for (const ID of [1, 2, 3, 4]) stream.send({ ID });
+    stream.halfClose();
+    await expect.poll(() => ends.length, { timeout: 60_000 }).toBe(4);
+    for (const at of [3, 2, 1, 0]) {
+      ends[at]?.(at === 2 ? Promise.reject(new MemberError("noLeader")) : Promise.resolve({ ttl: 9, grantedTtl: 9 }));
+    }
+    expect(await stream.take(2)).toMatchObject([{ ID: "1" }, { ID: "2" }]);
+    expect([await stream.ended(), stream.responses.length]).toEqual(["UNAVAILABLE etcdserver: no leader", 2]);
   });
 
   test("the keys of an expired lease are deleted", async () => {

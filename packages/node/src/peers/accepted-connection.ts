@@ -47,6 +47,8 @@ export class AcceptedConnection {
   #isDone = false;
   #asks = 0;
   #isHeard = true;
+  /** Whether the other side has been sent anything since the last tick. */
+  #hasWritten = true;
   #missed = 0;
   /** The time that the present slice of reading has taken. */
   #spentMs = 0;
@@ -92,6 +94,9 @@ export class AcceptedConnection {
   /** Called once for each ping interval, to detect a silent other side. */
   onTick(): void {
     if (this.#hello === null) return;
+    // On a slow line its ping waits behind long data. It would give up, and send them again from the start.
+    if (this.#isHeard && !this.#hasWritten) this.#write(frameOf("pong", null));
+    this.#hasWritten = false;
     this.#missed = this.#isHeard ? 0 : this.#missed + 1;
     this.#isHeard = false;
     // If the other side still runs, it detects the problem first, so that only one of the two logs it.
@@ -231,6 +236,7 @@ export class AcceptedConnection {
   /** Stops reading from a side that does not read, so that the waiting output is bounded. */
   #write(frame: Buffer): void {
     if (this.#isDone || this.#socket.destroyed) return;
+    this.#hasWritten = true;
     if (!this.#socket.write(frame)) this.#socket.pause();
   }
 }

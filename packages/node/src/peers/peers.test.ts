@@ -326,6 +326,24 @@ test("the connection to a silent peer is closed on both sides", async () => {
   expect(warnings(a).some((line) => line.includes("no answer to 4 pings"))).toBe(true);
 });
 
+test("a member that receives a long frame shows that it is alive, though no ping gets through", async () => {
+  const a = await openMember("a", { limits: { pingMs: 10, missedPingsMax: 100_000 } });
+  a.peers.setPeer(nodeId("b"), []);
+  const socket = connect({ host: "127.0.0.1", port: a.port });
+  onTestFinished(() => void socket.destroy());
+  const hello = { type: "member", clusterId: "c1", from: "b", to: "a", channel: "bulk" };
+  const long = frameOf("message", "m".repeat(100_000));
+  let [received, sent] = [Buffer.alloc(0), 0];
+  socket.on("data", (piece: Buffer) => (received = Buffer.concat([received, piece])));
+  socket.write(Buffer.concat([PREFACE, frameOf("hello", hello)]));
+  await until(() => {
+    socket.write(long.subarray(sent, ++sent));
+    return received.includes(frameOf("pong", null));
+  });
+  socket.write(long.subarray(sent));
+  await until(() => a.got.length === 1);
+});
+
 test("the round trip is measured, and bytes are counted", async () => {
   const begun = performance.now();
   const [a, b] = [await openMember("a"), await openMember("b")];

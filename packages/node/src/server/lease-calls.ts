@@ -1,6 +1,7 @@
 /** Questions about leases, which only the lessor can answer: this member, or another that is asked. */
 
 import { nodeId } from "@quorate/core";
+import { peerLimits } from "../peers/index.ts";
 import type { Peers } from "../peers/index.ts";
 import type { Clock } from "../shell/clock.ts";
 import type { MemberId } from "../store/types.ts";
@@ -9,11 +10,14 @@ import type { LeaseLife } from "./backend.ts";
 import type { Lessor } from "./lessor.ts";
 import { answers } from "./member-words.ts";
 import type { LeaseAnswer, Question } from "./member-words.ts";
+import { Turnstile } from "./turnstile.ts";
 
 export type LeaseCallsOptions = {
   readonly self: MemberId;
   readonly lessor: Lessor;
   readonly leader: () => MemberId | null;
+  /** Returns a function that removes the listener. */
+  readonly onLeaderChange: (listener: () => void) => () => void;
   readonly linearize: () => Promise<void>;
   readonly peers: Pick<Peers, "ask">;
   readonly clock: Clock;
@@ -24,8 +28,16 @@ export type LeaseCallsOptions = {
 
 export type LeaseQuestion = Extract<Question, { readonly type: "renewLease" | "leaseLife" }>;
 
+/** Half of a connection's open questions: the others are for forwarded commands. */
+const ASKS_MAX = peerLimits.asksMax / 2;
+
+/** Thousands of questions may fail together. One line in this time is enough for the log. */
+const SETBACK_MS = 1_000;
+
 export class LeaseCalls {
   readonly #options: LeaseCallsOptions;
+  readonly #asks = new Turnstile(ASKS_MAX);
+  #setbackAt = -Infinity;
 
   constructor(options: LeaseCallsOptions) {
     this.#options = options;
@@ -38,23 +50,21 @@ export class LeaseCalls {
    * @throws MemberError (by rejection) if there was no answer in time
    */
   async ask(question: LeaseQuestion): Promise<LeaseLife | null> {
-    const { self, clock, requestTimeoutMs, peers, retryMs } = this.#options;
+    const { self, clock, requestTimeoutMs, retryMs } = this.#options;
     const end = clock.now() + requestTimeoutMs;
     while (true) {
-      const left = end - clock.now();
       const leader = this.#options.leader();
-      if (left <= 0) throw new MemberError(leader === null ? "noLeader" : "timeout");
+      if (clock.now() >= end) throw new MemberError(leader === null ? "noLeader" : "timeout");
       if (leader !== null) {
         try {
-          const answer =
-            leader === self
-              ? await this.answer(question)
-              : answers.lease(await peers.ask(nodeId(leader), question, left));
+          const answer = await (leader === self
+            ? this.answer(question)
+            : this.#asks.run(() => this.#askAt(leader, question, end)));
           if (answer.type === "life") return answer.life;
         } catch (error) {
           if (error instanceof MemberError && error.fault === "stopped") throw error;
           // Repeating the question is harmless: a lease that is renewed twice has no more time than one renewed once.
-          this.#options.onSetback("The lessor could not be asked.", error);
+          this.#onSetback(error);
         }
       }
       await new Promise<void>((resolve) => void clock.alarm(clock.now() + retryMs, resolve));
@@ -63,15 +73,38 @@ export class LeaseCalls {
 
   /**
    * This member's answer, if it is the lessor. It first makes sure that it still leads, since a leader that was replaced has no
-   * authority over leases that its successor lets expire. If a lease's expiry has been proposed, there is no answer before it
-   * is applied; the caller retries.
+   * authority over leases that its successor lets expire. If a lease's expiry has been proposed, a renewal gets no answer before
+   * it is applied; the caller retries.
    */
   async answer({ type, id }: LeaseQuestion): Promise<LeaseAnswer> {
     if (!this.#leads()) return { type: "notLeader" };
-    await this.#options.linearize();
-    const { lessor } = this.#options;
-    if (!this.#leads() || !lessor.isLessor || lessor.isEnding(id)) return { type: "notLeader" };
-    return { type: "life", life: type === "renewLease" ? lessor.renew(id) : lessor.life(id) };
+    const { lessor, linearize } = this.#options;
+    const isRenewal = type === "renewLease";
+    await (isRenewal ? lessor.holding(id, linearize) : linearize());
+    if (!this.#leads() || !lessor.isLessor || (isRenewal && lessor.isEnding(id))) return { type: "notLeader" };
+    return { type: "life", life: isRenewal ? lessor.renew(id) : lessor.life(id) };
+  }
+
+  /** Gives up when another member leads: one that hangs would not answer before the lease has ended. */
+  async #askAt(leader: MemberId, question: LeaseQuestion, end: number): Promise<LeaseAnswer> {
+    const { peers, clock, onLeaderChange } = this.#options;
+    if (this.#options.leader() !== leader || clock.now() >= end) return { type: "notLeader" };
+    let stop = (): void => undefined;
+    const replaced = new Promise<LeaseAnswer>((resolve) => {
+      stop = onLeaderChange(() => resolve({ type: "notLeader" }));
+    });
+    try {
+      return await Promise.race([peers.ask(nodeId(leader), question, end - clock.now()).then(answers.lease), replaced]);
+    } finally {
+      stop();
+    }
+  }
+
+  #onSetback(error: unknown): void {
+    const now = this.#options.clock.now();
+    if (now - this.#setbackAt < SETBACK_MS) return;
+    this.#setbackAt = now;
+    this.#options.onSetback("The lessor could not be asked.", error);
   }
 
   #leads(): boolean {

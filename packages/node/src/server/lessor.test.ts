@@ -1,9 +1,11 @@
 /** Leases end when their time is over, and never after a client was told that they continue. */
 
+import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
 import type { LeaseId, StoreCommand } from "../store/types.ts";
 import { LeaseCalls } from "./lease-calls.ts";
+import type { LeaseCallsOptions } from "./lease-calls.ts";
 import { Lessor } from "./lessor.ts";
 
 class Rig {
@@ -213,17 +215,19 @@ test.each(["onDeposed", "stop"] as const)("after %s it proposes nothing more", (
   expect(rig.proposed()).toEqual([]);
 });
 
-function callsOf(rig: Rig, linearize: () => Promise<void>): LeaseCalls {
+function callsOf(rig: Rig, linearize: () => Promise<void>, more: Partial<LeaseCallsOptions> = {}): LeaseCalls {
   return new LeaseCalls({
     self: "1",
     lessor: rig.lessor,
     leader: () => "1",
+    onLeaderChange: () => () => undefined,
     linearize,
     peers: { ask: () => Promise.reject(new Error("This member leads.")) },
     clock: rig.clock,
     requestTimeoutMs: 1_000,
     retryMs: 100,
     onSetback: () => undefined,
+    ...more,
   });
 }
 
@@ -231,14 +235,51 @@ test("a renewal during the lease's expiry gets no positive answer", async () => 
   const rig = new Rig();
   rig.elect(1);
   rig.grant("7", 1);
-  // The lease expires while the leader makes sure that it leads.
-  const calls = callsOf(rig, () => {
-    if (rig.clock.now() === 0) rig.clock.advance(1_500);
-    return Promise.resolve();
-  });
+  rig.clock.advance(1_500);
+  const calls = callsOf(rig, () => Promise.resolve());
   expect(await calls.answer({ type: "renewLease", id: "7" })).toEqual({ type: "notLeader" });
+  expect(await calls.answer({ type: "leaseLife", id: "7" })).toEqual({ type: "life", life: { ttl: 0, grantedTtl: 1 } });
   rig.expire("7");
   expect(await calls.answer({ type: "renewLease", id: "7" })).toEqual({ type: "life", life: null });
+});
+
+test("a lease does not end while its renewal waits for a long command, and does once that has failed", async () => {
+  const rig = new Rig();
+  rig.elect(1);
+  rig.grant("7", 1);
+  const slow = (result: Promise<void>) => () => {
+    rig.clock.advance(3_000);
+    return result;
+  };
+  const question = { type: "renewLease", id: "7" } as const;
+  expect(await callsOf(rig, slow(Promise.resolve())).answer(question)).toMatchObject({ life: { ttl: 1 } });
+  await expect(callsOf(rig, slow(Promise.reject(new Error("late")))).answer(question)).rejects.toThrow("late");
+  expect(rig.proposed()).toEqual([]);
+  rig.clock.advance(500);
+  expect(rig.proposed()).toEqual([expiry("7", 1)]);
+});
+
+test("a follower leaves room for other questions, and asks a new leader without waiting for one that hangs", async () => {
+  const rig = new Rig();
+  const listeners = new Set<() => void>();
+  const life = { ttl: 1, grantedTtl: 1 };
+  let [leader, unanswered] = ["2", 0];
+  const calls = callsOf(rig, () => Promise.resolve(), {
+    leader: () => leader,
+    onLeaderChange: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+    peers: { ask: (to) => (to === "3" ? Promise.resolve({ type: "life", life }) : new Promise(() => unanswered++)) },
+  });
+  const lives = Array.from({ length: 2_000 }, (_, at) => calls.ask({ type: "renewLease", id: `${at + 1}` }));
+  await setImmediate();
+  leader = "3";
+  for (const listener of listeners) listener();
+  await setImmediate();
+  rig.clock.advance(100);
+  expect(await Promise.all(lives)).toEqual(lives.map(() => life));
+  expect([unanswered, listeners.size]).toEqual([512, 0]);
 });
 
 test("a leader that loses its role while it makes sure does not answer", async () => {

@@ -54,6 +54,8 @@ export class Lessor {
   /** Null unless this member is the lessor of its term. */
   #ends: Watch | null = null;
   #cancel: (() => void) | null = null;
+  /** By lease: the number of renewals that have arrived and are not answered yet. */
+  readonly #held = new Map<LeaseId, number>();
 
   constructor(options: LessorOptions) {
     this.#options = options;
@@ -90,6 +92,18 @@ export class Lessor {
     return this.#ends?.ending.has(id) ?? false;
   }
 
+  /** Keeps a lease from expiring during `work`: a renewal that came in time may have to wait for a long command. */
+  async holding(id: LeaseId, work: () => Promise<void>): Promise<void> {
+    this.#held.set(id, (this.#held.get(id) ?? 0) + 1);
+    try {
+      await work();
+    } finally {
+      const left = (this.#held.get(id) ?? 0) - 1;
+      if (left > 0) this.#held.set(id, left);
+      else this.#held.delete(id);
+    }
+  }
+
   /** Gives the lease its full time again. Null if there is no such lease, it is ending, or this member is not the lessor. */
   renew(id: LeaseId): LeaseLife | null {
     const ttl = this.#options.ttlOf(id);
@@ -102,6 +116,7 @@ export class Lessor {
   life(id: LeaseId): LeaseLife | null {
     const grantedTtl = this.#options.ttlOf(id);
     if (grantedTtl === null || this.#ends === null) return null;
+    if (this.isEnding(id)) return { ttl: 0, grantedTtl };
     const { at, since, rest } = this.#ends;
     const end = at.get(id) ?? (rest === null ? undefined : since + grantedTtl * 1000);
     if (end === undefined) return null;
@@ -179,7 +194,7 @@ export class Lessor {
         break;
       }
       // There may be many leases, but few have expired: the store is only asked for those.
-      const grant = end > now ? null : this.#options.grantOf(id);
+      const grant = end > now || this.#held.has(id) ? null : this.#options.grantOf(id);
       ends.nextEnd = Math.min(ends.nextEnd, grant === null ? end : now + RETRY_MS);
       if (grant === null) continue;
       at.set(id, now + RETRY_MS);

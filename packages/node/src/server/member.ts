@@ -89,6 +89,7 @@ export class Member implements Backend {
       self: this.memberId,
       lessor: this.#lessor,
       leader: () => this.leader,
+      onLeaderChange: (listener) => this.onLeaderChange(listener),
       linearize: () => this.linearize(),
       retryMs: options.electionMs / 10,
       onSetback: (what, error) => {

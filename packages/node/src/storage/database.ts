@@ -10,6 +10,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { open } from "lmdb";
 import { databaseError } from "./error.ts";
+import { hasRoom } from "./room.ts";
 
 export type Operation =
   | { readonly type: "put"; readonly key: Buffer; readonly bytes: Buffer }
@@ -92,6 +93,9 @@ function hasAddresses(): boolean {
 
 function openLmdb(directory: string, sync: boolean) {
   try {
+    // LMDB's binding ends the process by a signal if it can't create its files.
+    if (sizeOf(directory) === 0 && !hasRoom(directory))
+      throw Object.assign(new Error("no space for its files"), { code: "ENOSPC" });
     return open<Buffer, Buffer>({
       path: directory,
       noSubdir: false,

@@ -28,6 +28,18 @@ test.skipIf(process.platform === "win32")("a full disk stops the writing, and lo
   }),
 );
 
+test.skipIf(process.platform === "win32")("a first start without room for the database's files says so", () =>
+  inFolder(async (directory) => {
+    const program = join(import.meta.dirname, "full.ts");
+    const command = `trap "" XFSZ; ulimit -f 2; exec "$0" --import tsx "$1" "$2"`;
+    const child = spawn("sh", ["-c", command, process.execPath, program, directory], {
+      env: { ...process.env, TSX_DISABLE_CACHE: "1" },
+      stdio: ["ignore", "ignore", "pipe"],
+    });
+    expect(await text(child.stderr)).toContain(`No room in ${directory}: opening the database failed`);
+  }),
+);
+
 /** The mount is visible only to this process: as root directly, otherwise in a user namespace with this user as root. */
 const PRIVATE_MOUNTS = process.getuid?.() === 0 ? ["--mount"] : ["--user", "--map-root-user", "--mount"];
 const canMount = spawnSync("unshare", [...PRIVATE_MOUNTS, "mount", "-t", "tmpfs", "tmpfs", "/mnt"]).status === 0;

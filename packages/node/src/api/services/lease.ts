@@ -2,21 +2,20 @@
 
 import { bufferOf } from "../../server/backend.ts";
 import { leaseOf } from "../../store/index.ts";
-import type { LeaseId } from "../../store/types.ts";
 import { grantableLeaseIdOf } from "../convert.ts";
 import { REQUEST_ERRORS, STORE_ERRORS, fail } from "../errors.ts";
 import { inTurns } from "../in-turns.ts";
 import { leaseIdOf, leaseIdToInt64, numberOf } from "../int64.ts";
-import { randomLeaseId } from "../lease-ids.ts";
+import { isPositive, randomLeaseId } from "../lease-ids.ts";
 import { leaseList } from "../lease-list.ts";
 import type { ApiMember } from "../member.ts";
-import type { HeaderResponse, LeaseGrantRequest, LeaseGrantResponse, LeaseKeepAliveResponse } from "../messages.ts";
+import type { HeaderResponse, LeaseGrantRequest, LeaseGrantResponse } from "../messages.ts";
 import type { LeaseLeasesResponse, LeaseRequest, LeaseTimeToLiveRequest } from "../messages.ts";
 import type { LeaseTimeToLiveResponse } from "../messages.ts";
-import { demandVoter, Encoded, stream, voterUnary } from "../methods.ts";
+import { Encoded, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
 import { leaseIdFor, sessionOf, through } from "../sessions.ts";
-import { OK } from "../status.ts";
+import { keepAliveMethod } from "./keep-alive.ts";
 
 /** In seconds, as in etcd. */
 const TTL_MAX = 9_000_000_000;
@@ -55,7 +54,7 @@ export function leaseMethods(member: ApiMember): readonly NamedMethod[] {
       },
     ),
 
-    keepAlive(member),
+    keepAliveMethod(member),
 
     voterUnary<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
       member,
@@ -78,30 +77,4 @@ export function leaseMethods(member: ApiMember): readonly NamedMethod[] {
       return new Encoded(await inTurns(leaseList(backend.store(), member.header()), { client }));
     }),
   ];
-}
-
-/** Sends one answer for each request, in order. */
-function keepAlive(member: ApiMember): NamedMethod {
-  return stream<LeaseRequest, LeaseKeepAliveResponse>(
-    member,
-    { service: `etcdserverpb.${service}`, method: "LeaseKeepAlive" },
-    (send, server) => ({
-      async message({ ID }) {
-        demandVoter(member);
-        // Read the header before renewing the lease: otherwise the answer could name a revision at which the lease had already
-        // ended.
-        const header = member.header();
-        const id = leaseIdOf(ID);
-        const life = isPositive(id) ? await member.backend.keepLeaseAlive(id) : null;
-        send({ header, ID, TTL: life?.ttl ?? 0 });
-      },
-      end: () => server.finish(OK),
-      drained: () => undefined,
-      closed: () => undefined,
-    }),
-  );
-}
-
-function isPositive(id: LeaseId): boolean {
-  return id !== "0" && !id.startsWith("-");
 }

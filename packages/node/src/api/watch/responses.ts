@@ -3,10 +3,12 @@
 import { encoder } from "../codec.ts";
 import type { Encode } from "../codec.ts";
 import { eventMessage } from "../convert.ts";
+import type { Int64 } from "../int64.ts";
 import type { ResponseHeader, WatchResponse } from "../messages.ts";
 import type { StoreEvent } from "../../store/types.ts";
 import { bytesOfAnswer } from "../transport/transport.ts";
 import type { Message } from "../transport/transport.ts";
+import type { WatchId } from "./watch-id.ts";
 
 export const encodeWatchResponse: Encode<WatchResponse> = encoder<WatchResponse>("etcdserverpb.WatchResponse");
 
@@ -103,17 +105,17 @@ export function portionsOf(revisions: readonly RevisionFields[], maxBytes: numbe
 /** Caches the last response: streams that watch the same keys often have watchers with equal ids, which get equal bytes. */
 export class LatestResponse {
   #revision = 0;
-  #watchId = 0;
+  #watchId: WatchId = 0;
   #fields: readonly Uint8Array[] = [];
   #bytes: Uint8Array | null = null;
 
   /** The cached response if it matches, else null. */
-  find(revision: number, watchId: number, fields: readonly Uint8Array[]): Uint8Array | null {
+  find(revision: number, watchId: WatchId, fields: readonly Uint8Array[]): Uint8Array | null {
     if (this.#bytes === null || revision !== this.#revision || watchId !== this.#watchId) return null;
     return areSame(fields, this.#fields) ? this.#bytes : null;
   }
 
-  keep(revision: number, watchId: number, fields: readonly Uint8Array[], bytes: Uint8Array): void {
+  keep(revision: number, watchId: WatchId, fields: readonly Uint8Array[], bytes: Uint8Array): void {
     this.#revision = revision;
     this.#watchId = watchId;
     this.#fields = fields;
@@ -131,7 +133,7 @@ const WHOLE_BYTES_MAX = 1024 * 1024;
 
 /** The responses for a portion: one, or with `fragmentBytes` as many as needed to keep each below that, if possible. */
 export function responsesOf(
-  head: { readonly header: ResponseHeader; readonly watchId: number },
+  head: { readonly header: ResponseHeader; readonly watchId: number | Int64 },
   fields: readonly Uint8Array[],
   fragmentBytes: number | null,
 ): readonly Message[] {

@@ -13,6 +13,8 @@ import { intervalOf } from "./intervals.ts";
 import { encodeWatchResponse, portionsOf, responsesOf } from "./responses.ts";
 import type { RevisionFields } from "./responses.ts";
 import type { WatcherRoom } from "./room.ts";
+import { watchIdField, watchIdOf } from "./watch-id.ts";
+import type { WatchId } from "./watch-id.ts";
 import { WatcherIndex } from "./watcher.ts";
 import type { Watcher } from "./watcher.ts";
 
@@ -38,7 +40,7 @@ export class WatchSession {
   readonly #hub: WatchHub;
   readonly #stream: ServerStream;
   readonly #memory: WatcherRoom;
-  readonly #watchers = new Map<number, Watcher>();
+  readonly #watchers = new Map<WatchId, Watcher>();
   #nextId = 0;
   #isPaused = false;
   #isProgressWanted = false;
@@ -62,7 +64,7 @@ export class WatchSession {
   /** Handles a client's message. If the client does not read answers, the promise waits until there is room for them. */
   message({ createRequest, cancelRequest, progressRequest }: WatchRequest): Promise<void> | void {
     if (createRequest !== null) this.#create(createRequest);
-    else if (cancelRequest !== null) this.#cancel(numberOf(cancelRequest.watchId));
+    else if (cancelRequest !== null) this.#cancel(watchIdOf(cancelRequest.watchId));
     else if (progressRequest !== null) this.#wantProgress();
     return this.#room?.promise;
   }
@@ -106,7 +108,7 @@ export class WatchSession {
     const { latest } = this.#hub;
     const known = fragment ? null : latest.find(revision, id, fields);
     if (known !== null) return [known];
-    const head = { header: this.#member.header(revision), watchId: id };
+    const head = { header: this.#member.header(revision), watchId: watchIdField(id) };
     const responses = responsesOf(head, fields, fragment ? this.#member.limits.maxRequestBytes : null);
     const [only] = responses;
     if (!fragment && only instanceof Uint8Array) latest.keep(revision, id, fields, only);
@@ -117,12 +119,12 @@ export class WatchSession {
   #cancelLong(watcher: Watcher, revision: number): void {
     this.#remove(watcher);
     const header = this.#member.header(revision);
-    this.#send({ header, watchId: watcher.id, canceled: true, cancelReason: tooManyEvents(revision) });
+    this.#send({ header, watchId: watchIdField(watcher.id), canceled: true, cancelReason: tooManyEvents(revision) });
   }
 
   cancelCompacted(watcher: Watcher, compactRevision: number): void {
     this.#remove(watcher);
-    this.#send({ watchId: watcher.id, canceled: true, compactRevision });
+    this.#send({ watchId: watchIdField(watcher.id), canceled: true, compactRevision });
   }
 
   /** Answers a request for progress once all watchers are up to date. */
@@ -143,7 +145,7 @@ export class WatchSession {
     this.#hub.refresh();
     const revision = this.#hub.appliedRevision;
     const startRevision = numberOf(request.startRevision);
-    const watchId = numberOf(request.watchId);
+    const watchId = watchIdOf(request.watchId);
     const range = { key: textOf(request.key), rangeEnd: textOf(request.rangeEnd) };
     // As in etcd, an empty key means the smallest one.
     if (range.key === "") range.key = "\0";
@@ -170,7 +172,7 @@ export class WatchSession {
       active: false,
     };
     this.#watchers.set(watcher.id, watcher);
-    this.#send({ header: this.#member.header(revision), watchId: watcher.id, created: true });
+    this.#send({ header: this.#member.header(revision), watchId: watchIdField(watcher.id), created: true });
     this.#hub.add(watcher);
     if (watcher.progressNotify) this.#startProgressTimer();
   }
@@ -184,12 +186,12 @@ export class WatchSession {
     this.#send({ watchId: NO_WATCHER, created: true, canceled: true, cancelReason });
   }
 
-  #cancel(id: number): void {
+  #cancel(id: WatchId): void {
     const watcher = this.#watchers.get(id);
     // etcd does not answer for an unknown id either.
     if (watcher === undefined) return;
     this.#remove(watcher);
-    this.#send({ watchId: id, canceled: true });
+    this.#send({ watchId: watchIdField(id), canceled: true });
     this.reportWantedProgress();
   }
 
@@ -214,7 +216,7 @@ export class WatchSession {
   #notifyProgress(): void {
     for (const watcher of this.#watchers.values()) {
       if (!watcher.progressNotify || this.#isPaused) continue;
-      if (!watcher.active && this.#hub.isUpToDate(watcher)) this.#send({ watchId: watcher.id });
+      if (!watcher.active && this.#hub.isUpToDate(watcher)) this.#send({ watchId: watchIdField(watcher.id) });
       watcher.active = false;
     }
   }

@@ -171,6 +171,16 @@ test("ids are the client's, or the first free ones; an id in use is refused", as
   ]);
 });
 
+test("ids of all 64 bits stay as the client has chosen them", async () => {
+  const ids = ["9007199254740991", "9007199254740993", "9223372036854775807", "-9223372036854775808"];
+  for (const id of ids) watch.send({ create_request: { key: bytes("a"), watch_id: id } });
+  watch.send({ cancel_request: { watch_id: ids[1] } });
+  const created = ids.map((id) => ({ watch_id: id, created: true, canceled: false }));
+  expect(await watch.take(5)).toMatchObject([...created, { watch_id: ids[1], canceled: true }]);
+  await client.call("KV", "Put", { key: bytes("a") });
+  expect((await watch.take(8)).slice(5)).toMatchObject(ids.toSpliced(1, 1).map((id) => ({ watch_id: id })));
+});
+
 test("a stream has a maximum number of watchers, and accepts another when one is cancelled", async () => {
   const create = () => watch.send({ create_request: { key: bytes("a") } });
   for (let n = 0; n < 6; n++) create();

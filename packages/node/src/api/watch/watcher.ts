@@ -4,9 +4,10 @@ import type { Bytes, KeyRange, StoreEvent } from "../../store/types.ts";
 import { IntervalTree } from "./intervals.ts";
 import type { Interval } from "./intervals.ts";
 import type { WatchSession } from "./session.ts";
+import type { WatchId } from "./watch-id.ts";
 
 export type Watcher = {
-  readonly id: number;
+  readonly id: WatchId;
   readonly session: WatchSession;
   readonly range: KeyRange;
   readonly interval: Interval;
