@@ -95,7 +95,7 @@ export class AcceptedConnection {
   onTick(): void {
     if (this.#hello === null) return;
     // On a slow line its ping waits behind long data. It would give up, and send them again from the start.
-    if (this.#isHeard && !this.#hasWritten) this.#write(frameOf("pong", null));
+    if (this.#isHeard && !this.#hasWritten) this.#write(frameOf("pong", true));
     this.#hasWritten = false;
     this.#missed = this.#isHeard ? 0 : this.#missed + 1;
     this.#isHeard = false;

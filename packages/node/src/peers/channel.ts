@@ -11,10 +11,11 @@ import { dial } from "./dial.ts";
 import type { Dialled } from "./dial.ts";
 import { FrameError, frameOf } from "./frames.ts";
 import type { Frame } from "./frames.ts";
+import { Pings } from "./pings.ts";
 import { SendQueue } from "./queue.ts";
 import { PeerError } from "./types.ts";
 import type { PeerIntroduction, PeerLimits, PeerLog, PeerStatus, Removal } from "./types.ts";
-import { readFailure, readNumbered } from "./handshake.ts";
+import { readFailure, readMessage, readNumbered } from "./handshake.ts";
 import type { Hello } from "./handshake.ts";
 
 export type ChannelOptions = {
@@ -47,6 +48,8 @@ type State =
   | { readonly type: "waiting"; readonly timer: NodeJS.Timeout; readonly error: PeerError }
   | { readonly type: "closed" };
 
+const PING = frameOf("ping", null);
+
 export class Channel {
   readonly #options: ChannelOptions;
   readonly #queue = new SendQueue();
@@ -61,10 +64,7 @@ export class Channel {
   /** For each address, the last reason logged, so that a peer that stays down is not logged for each attempt. */
   readonly #complaints = new Map<string, string>();
   #isFlushDue = false;
-  #pings: NodeJS.Timeout | null = null;
-  #pingedAt: number | null = null;
-  #isHeard = false;
-  #missed = 0;
+  #pings: Pings | null = null;
   #sent = 0;
   #dropped = 0;
   /** Whether messages may have been lost since the last report. */
@@ -126,7 +126,7 @@ export class Channel {
 
   /** Queues a frame, or drops it. Returns whether it was queued. */
   send(frame: Buffer): boolean {
-    const isQueued = this.#enqueue(frame, null);
+    const isQueued = !this.#isBackedUp && this.#enqueue(frame, null);
     if (isQueued) this.#sent += 1;
     else this.#drop();
     return isQueued;
@@ -209,7 +209,7 @@ export class Channel {
       }
       writeTogether(socket, frames);
     }
-    if (!this.#hasLost || !this.#queue.isEmpty) return;
+    if (!this.#hasLost || !this.#queue.isEmpty || this.#pings?.isClear === false) return;
     this.#hasLost = false;
     this.#options.onLoss?.();
   }
@@ -238,7 +238,7 @@ export class Channel {
           this.#onFrame(frame);
         },
         onDrain: () => {
-          this.#isHeard = true;
+          this.#pings?.onHeard();
           this.#flush();
         },
         onEnd: (error) => {
@@ -258,22 +258,26 @@ export class Channel {
     this.#errors = [];
     this.#complaints.clear();
     log.debug({ ...nameOf(hello), url }, "connected to a peer");
-    this.#missed = 0;
-    this.#isHeard = true;
-    this.#pingedAt = null;
-    this.#pings = setInterval(() => {
-      this.#onPingDue();
-    }, limits.pingMs);
+    this.#pings = new Pings({
+      limits,
+      send: () => {
+        this.#queue.push({ frame: PING, number: null });
+        this.#flushSoon();
+      },
+      onRoundTrip: (ms) => (this.#rttMs = ms),
+      onSilent: (intervals) => dialled.fail(new PeerError("closed", `no answer to ${intervals} pings`)),
+      onCleared: () => this.#flushSoon(),
+    });
     this.#options.onChange(true);
     this.#flush();
   }
 
   #onFrame({ type, body }: Frame): void {
-    this.#isHeard = true;
+    this.#pings?.onHeard();
     switch (type) {
       case "pong":
-        if (this.#pingedAt !== null) this.#rttMs = performance.now() - this.#pingedAt;
-        this.#pingedAt = null;
+        // Other pongs are only signs of life.
+        if (readMessage(body) === null) this.#pings?.onPong();
         break;
       case "answer": {
         const answer = readNumbered(body);
@@ -296,24 +300,17 @@ export class Channel {
   }
 
   /**
-   * Pings are counted instead of timed: after a pause of this process all of them seem late, though no peer is at fault. If a
-   * peer's answers wait behind long data, it counts as alive as long as it receives more of them, see `onDrain`.
+   * Protocols take a message for lost if there is no answer for some seconds, and send it again. On a slow line the copies would delay
+   * the next answers even more. So nothing is added there until all has arrived; then the protocol hears of the loss, and sends
+   * what is still missing.
    */
-  #onPingDue(): void {
-    if (this.#state.type !== "open") return;
-    const { dialled } = this.#state;
-    this.#missed = this.#isHeard ? 0 : this.#missed + 1;
-    this.#isHeard = false;
-    if (this.#missed >= this.#options.limits.missedPingsMax) {
-      dialled.fail(new PeerError("closed", `no answer to ${this.#missed} pings`));
-    } else if (this.#pingedAt === null) {
-      this.#pingedAt = performance.now();
-      dialled.socket.write(frameOf("ping", null));
-    }
+  get #isBackedUp(): boolean {
+    const { hello } = this.#options;
+    return this.#pings?.isBackedUp === true && hello.type === "member" && hello.channel === "bulk";
   }
 
   #stopPings(): void {
-    if (this.#pings !== null) clearInterval(this.#pings);
+    this.#pings?.stop();
     this.#pings = null;
   }
 
@@ -358,7 +355,7 @@ export class Channel {
   }
 
   #forget(sent: PeerError, unsent: PeerError): void {
-    for (const { number } of this.#queue.clear()) if (number === null) this.#drop();
+    for (const { frame, number } of this.#queue.clear()) if (number === null && frame !== PING) this.#drop();
     this.#asks.failAll(sent, unsent);
   }
 

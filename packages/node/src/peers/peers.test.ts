@@ -338,7 +338,7 @@ test("a member that receives a long frame shows that it is alive, though no ping
   socket.write(Buffer.concat([PREFACE, frameOf("hello", hello)]));
   await until(() => {
     socket.write(long.subarray(sent, ++sent));
-    return received.includes(frameOf("pong", null));
+    return received.includes(frameOf("pong", true));
   });
   socket.write(long.subarray(sent));
   await until(() => a.got.length === 1);

@@ -6,7 +6,7 @@ import type { Durable, FixedLeader } from "@quorate/core/fixed-leader";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
 import { node, readEntry, readFixedLeaderMessage } from "./fixed-leader-messages.ts";
-import { UNDER_WAY } from "./flow.ts";
+import { SHORT_MESSAGE_BYTES, UNDER_WAY } from "./flow.ts";
 import { checkpointOf, commandsIn, deliveriesWithin, readLog, partsOf } from "./leader-log.ts";
 import type { Runnable } from "./runnable.ts";
 
@@ -41,7 +41,7 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
       cluster: setup.cluster,
       nodes: setup.voters,
       entriesPerMessageMax: setup.commandsPerMessageMax,
-      bytesPerMessageMax: setup.bytesPerMessageMax,
+      bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, SHORT_MESSAGE_BYTES),
       ...UNDER_WAY,
       uncommittedMax: 16_384,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),

@@ -6,3 +6,9 @@ export const UNDER_WAY: { readonly inflightMax: number; readonly chunksInflightM
   inflightMax: 32,
   chunksInflightMax: 16,
 };
+
+/**
+ * For protocols that have many messages under way wherever they send entries. Short ones make the turns of both sides shorter, and
+ * on a slow line the time in which a leader hears no answer.
+ */
+export const SHORT_MESSAGE_BYTES: number = 256 * 1024;

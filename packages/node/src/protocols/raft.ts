@@ -2,14 +2,11 @@
 
 import { currentConfiguration, isJoint, knownLeader, leaderOf, log, raft, raftConfig } from "@quorate/core";
 import type { Raft } from "@quorate/core";
-import { UNDER_WAY } from "./flow.ts";
+import { SHORT_MESSAGE_BYTES, UNDER_WAY } from "./flow.ts";
 import { raftLayout } from "./raft-layout.ts";
 import { readRaftMessage } from "./raft-messages.ts";
 import { checkpointOf, commandsIn, deliveriesWithin } from "./leader-log.ts";
 import type { ProtocolSetup, Runnable } from "./runnable.ts";
-
-/** Raft has many messages under way wherever it sends entries, so each can be short. That makes the turns of both sides shorter. */
-const MESSAGE_BYTES = 256 * 1024;
 
 /** The length of a tick: half a heartbeat, so that time is measured finely enough. */
 function tickMs({ heartbeatMs }: ProtocolSetup): number {
@@ -38,7 +35,7 @@ export const raftRunnable: Runnable<Raft> = {
       preVote: setup.asksBeforeElection,
       checkQuorum: { electionTicks: electionTicks(setup) },
       entriesPerMessageMax: setup.commandsPerMessageMax,
-      bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, MESSAGE_BYTES),
+      bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, SHORT_MESSAGE_BYTES),
       ...UNDER_WAY,
       uncommittedMax: 16_384,
       // The transport reports lost messages, so missing answers are only slow.

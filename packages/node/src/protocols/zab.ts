@@ -5,7 +5,7 @@ import { configurationOf, isChanging, knownLeader, leaderOf, othersOf, zab, zabC
 import type { Durable, Zab } from "@quorate/core/zab";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
-import { UNDER_WAY } from "./flow.ts";
+import { SHORT_MESSAGE_BYTES, UNDER_WAY } from "./flow.ts";
 import { checkpointOf, commandsIn, deliveriesWithin, partsOf, readLog } from "./leader-log.ts";
 import type { Runnable } from "./runnable.ts";
 import { configurationForm, readTransaction, readZabMessage } from "./zab-messages.ts";
@@ -50,7 +50,7 @@ export const zabRunnable: Runnable<Zab> = {
       cluster: setup.cluster,
       nodes: setup.voters,
       entriesPerMessageMax: setup.commandsPerMessageMax,
-      bytesPerMessageMax: setup.bytesPerMessageMax,
+      bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, SHORT_MESSAGE_BYTES),
       ...UNDER_WAY,
       uncommittedMax: 16_384,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),

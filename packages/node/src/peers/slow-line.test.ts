@@ -1,0 +1,82 @@
+/** A connection for long messages whose other side is seconds behind. The test is that other side, and has the clock. */
+
+import { createServer } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
+import { nodeId } from "@quorate/core";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Channel } from "./channel.ts";
+import { until } from "./fixture.ts";
+import { FrameDecoder } from "./frame-decoder.ts";
+import { frameOf } from "./frames.ts";
+import { PREFACE, WIRE_VERSION } from "./handshake.ts";
+import type { ChannelName } from "./handshake.ts";
+import { peerLimits } from "./types.ts";
+
+/** An open channel, and what its other side does. */
+async function opened(name: ChannelName) {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  const seen = { pings: 0, losses: 0 };
+  let other: Socket | null = null;
+  const server = createServer((socket) => {
+    const frames = new FrameDecoder();
+    other = socket.on("error", () => undefined);
+    socket.on("data", (piece: Buffer) => {
+      for (const { type } of frames.read(piece, () => peerLimits.frameMax)) if (type === "ping") seen.pings += 1;
+    });
+    socket.write(Buffer.concat([PREFACE, frameOf("accept", { version: WIRE_VERSION })]));
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const nothing = (): void => undefined;
+  const channel = new Channel({
+    hello: { type: "member", clusterId: "c1", from: nodeId("a"), to: nodeId("b"), channel: name },
+    urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`],
+    tls: () => null,
+    limits: peerLimits,
+    log: { debug: nothing, info: nothing, warn: nothing },
+    introduction: null,
+    onChange: nothing,
+    onLoss: () => (seen.losses += 1),
+    onRemoved: nothing,
+  });
+  onTestFinished(() => {
+    channel.close("the test is over");
+    server.close();
+    vi.useRealTimers();
+  });
+  channel.start();
+  await until(() => channel.isOpen);
+  /** A pong with `true` is only a sign of life. */
+  const pong = async (body: true | null): Promise<void> => {
+    const before = channel.status.receivedBytes;
+    other?.write(frameOf("pong", body));
+    await until(() => channel.status.receivedBytes > before);
+  };
+  const wait = async (intervals: number): Promise<void> => {
+    for (let at = 0; at < intervals; at++) {
+      vi.advanceTimersByTime(peerLimits.pingMs);
+      await pong(true);
+    }
+  };
+  return { seen, pong, wait, channel, send: () => channel.send(frameOf("message", "entries")) };
+}
+
+test("takes no more messages until all has arrived, and reports the loss then", async () => {
+  const { seen, pong, wait, send, channel } = await opened("bulk");
+  await wait(4);
+  expect(send()).toBe(true);
+  await wait(10);
+  expect([send(), channel.isOpen]).toEqual([false, true]);
+  await pong(null);
+  await until(() => seen.pings === 2);
+  await wait(2);
+  expect([send(), seen.losses]).toEqual([false, 0]);
+  await pong(null);
+  expect(send()).toBe(true);
+  await until(() => seen.losses === 1);
+});
+
+test("takes heartbeats all the same", async () => {
+  const { wait, send } = await opened("prompt");
+  await wait(10);
+  expect(send()).toBe(true);
+});
