@@ -11,6 +11,10 @@ import type { Listing } from "./rules.ts";
 
 const IDS = ["m1", "m2", "m3", "m4", "m5"];
 
+function listingOf(own: Listing["own"], voters: readonly string[], deciding = voters): Listing {
+  return { own, voters, deciding };
+}
+
 /** A member with a data directory. */
 class Place {
   readonly id: string;
@@ -39,6 +43,7 @@ class Place {
       others: this.#others,
       voters: () => [this.id, ...this.#others],
       onAdmitted: () => undefined,
+      onWaiting: () => undefined,
       onUnable: () => {
         this.waits += 1;
       },
@@ -51,7 +56,7 @@ class Place {
   }
 
   /** Connects to another member. Returns the reason why they can't communicate, or null. */
-  meet(other: Place, listing: Listing = { own: "new", others: this.#others }): string | null {
+  meet(other: Place, listing: Listing = listingOf("new", this.#others)): string | null {
     const answer = other.admission.answer(this.id, this.admission.question());
     if (answer === null) throw new Error("An introduction was not answered.");
     const reason = this.admission.onAnswer(other.id, answer);
@@ -108,7 +113,7 @@ describe("new directories", () => {
     function afterMeeting(lists: { readonly [id: string]: string }, own: Listing["own"] = "new"): Place {
       const place = new Place("m1", 4, "joining");
       for (const [id, others] of Object.entries(lists)) {
-        place.meet(new Place(id, 5, "admitted"), { own, others: others.split(" ") });
+        place.meet(new Place(id, 5, "admitted"), listingOf(own, others.split(" ")));
       }
       return place;
     }
@@ -123,10 +128,20 @@ describe("new directories", () => {
       expect(afterMeeting({ m2: "m2 m3 m4", m3: "m2 m3 m4" }).isAdmitted).toBe(true);
     });
 
+    test("lists agree though one does not know that a voter has started, and that voter counts", () => {
+      const voters = ["m2", "m3", "m4", "m5"];
+      const place = new Place("m1", 5, "joining");
+      place.meet(new Place("m2", 5, "admitted"), listingOf("new", voters));
+      place.meet(new Place("m3", 5, "admitted"), listingOf("new", voters, ["m2", "m3", "m4"]));
+      expect(place.isAdmitted).toBe(false);
+      place.meet(new Place("m4", 5, "admitted"), listingOf("new", voters));
+      expect(place.isAdmitted).toBe(true);
+    });
+
     test("a list from before its addition only confirms one that has it", () => {
       const place = afterMeeting({ m2: "m2 m3", m3: "m2 m3" }, "missing");
       expect(place.isAdmitted).toBe(false);
-      place.admission.onListed("m2", { own: "new", others: ["m2", "m3"] });
+      place.admission.onListed("m2", listingOf("new", ["m2", "m3"]));
       expect(place.isAdmitted).toBe(true);
     });
 

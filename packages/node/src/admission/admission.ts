@@ -27,6 +27,8 @@ export type AdmissionOptions = {
   readonly voters: () => readonly MemberId[];
   /** Called when the directory begins to take part, but not if it did from the start. */
   readonly onAdmitted: () => void;
+  /** Called with the lists that have come so far, while they are not enough. */
+  readonly onWaiting: (listings: ReadonlyMap<MemberId, Listing>) => void;
   /** Called for each connection to a member of an earlier version, which can't admit this one, until others have. */
   readonly onUnable: () => void;
   /** Called if this member can't take part with this directory. */
@@ -123,6 +125,7 @@ export class Admission {
     }
     this.#listings.set(by, listing);
     this.#review();
+    if (!this.isAdmitted) this.#options.onWaiting(this.#listings);
   }
 
   /** The same as `onAnswer` if there was an error instead. Only an earlier version may lack an answer. */

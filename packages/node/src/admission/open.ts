@@ -34,6 +34,7 @@ export function openAdmission(given: {
     }
   }
   let hasWarned = false;
+  let loggedLists = "";
   return new Admission({
     self: identity.memberId,
     dataDir,
@@ -45,6 +46,15 @@ export function openAdmission(given: {
     voters,
     onAdmitted: () => {
       log.info({ dataDir }, "this member is admitted to the cluster");
+    },
+    onWaiting: (listings) => {
+      const lists = [...listings].map(([id, { voters }]) => `${id} names ${voters.join(", ")}`).join("; ");
+      if (lists === loggedLists) return;
+      loggedLists = lists;
+      log.info(
+        { lists },
+        "this member waits until a majority of the other voters runs, and all of these name the same voters",
+      );
     },
     onUnable: () => {
       if (hasWarned) return;

@@ -132,17 +132,21 @@ export async function demandWelcome(
  * The other members that decide whether a new directory takes part. Learners don't, since the cluster does not depend on them. A
  * joining member does not wait for others that were added and have not started either.
  */
-export function othersOf({ memberId, bootstrap, members }: Identity): readonly MemberId[] {
-  const others = members.filter(({ id, isLearner }) => id !== memberId && !isLearner);
-  const started = bootstrap.length === 0 ? others.filter(hasStarted) : [];
+export function othersOf(identity: Identity): readonly MemberId[] {
+  const others = otherVotersOf(identity);
+  const started = identity.bootstrap.length === 0 ? others.filter(hasStarted) : [];
   return (started.length > 0 ? started : others).map(({ id }) => id);
+}
+
+function otherVotersOf({ memberId, members }: Identity): readonly Member[] {
+  return members.filter(({ id, isLearner }) => id !== memberId && !isLearner);
 }
 
 /** What a list of members means for a new directory of the member `memberId`. */
 export function listingOf(identity: Identity): Listing {
   const own = identity.members.find(({ id }) => id === identity.memberId);
-  const others = othersOf(identity);
-  return own === undefined ? { own: "missing", others } : { own: hasStarted(own) ? "started" : "new", others };
+  const others = { voters: otherVotersOf(identity).map(({ id }) => id), deciding: othersOf(identity) };
+  return own === undefined ? { own: "missing", ...others } : { own: hasStarted(own) ? "started" : "new", ...others };
 }
 
 /** The other members know a member's client URLs only from that member itself. */

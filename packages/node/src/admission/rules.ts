@@ -46,14 +46,21 @@ export function isFounder(standing: Standing, others: number, founding: number):
   return others === 0 || (standing === "founding" && founding + 1 >= majorityOf(others + 1));
 }
 
-/** What a list of members says about a new directory: whether its member is in it, and which other members decide. */
-export type Listing = { readonly own: "missing" | "new" | "started"; readonly others: readonly MemberId[] };
+/** What a list of members says about a new directory. */
+export type Listing = {
+  /** Whether its member is in the list. */
+  readonly own: "missing" | "new" | "started";
+  /** The other voters, and those of them that decide. The latter can differ between lists with the same voters. */
+  readonly voters: readonly MemberId[];
+  readonly deciding: readonly MemberId[];
+};
 
 /** Whether a new directory takes part in a cluster that has begun. @param recorded the lists of the members that have recorded it */
 export function isSupported(recorded: ReadonlyMap<MemberId, Listing>): boolean {
-  return [...recorded.values()].some(({ own, others }) => {
-    const agreeing = others.filter((id) => isSameSet(recorded.get(id)?.others ?? [], others));
-    return own === "new" && agreeing.length >= majorityOf(others.length);
+  return [...recorded.values()].some(({ own, voters }) => {
+    const agreeing = new Map([...recorded].filter(([, other]) => isSameSet(other.voters, voters)));
+    const deciding = [...new Set([...agreeing.values()].flatMap((other) => other.deciding))];
+    return own === "new" && deciding.filter((id) => agreeing.has(id)).length >= majorityOf(deciding.length);
   });
 }
 

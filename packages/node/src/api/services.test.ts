@@ -299,6 +299,22 @@ describe.each([
     expect([await stream.ended(), stream.responses.length]).toEqual(["UNAVAILABLE etcdserver: no leader", 2]);
   });
 
+  test("the answer to a renewal that has waited for an earlier one promises only the time that is left", async () => {
+    let endFirst = (_: null): void => undefined;
+    const life = (ttl: number): LeaseLife => ({ ttl, grantedTtl: ttl });
+    const renew = vi.spyOn(served.backend, "keepLeaseAlive").mockResolvedValue(null);
+    renew.mockReturnValueOnce(new Promise((resolve) => (endFirst = resolve)));
+    renew.mockResolvedValueOnce(life(5_000)).mockResolvedValueOnce(life(2));
+    const stream = client.stream("Lease", "LeaseKeepAlive");
+    for (const ID of [1, 2, 3]) stream.send({ ID });
+    await expect.poll(() => renew.mock.settledResults[2]?.type, { timeout: 60_000 }).toBe("fulfilled");
+    const now = performance.now.bind(performance);
+    const later = vi.spyOn(performance, "now").mockImplementation(() => now() + 1_000_000);
+    endFirst(null);
+    const answers = await stream.take(3).finally(() => later.mockRestore());
+    expect(answers).toMatchObject([{ TTL: "0" }, { TTL: expect.stringMatching(/^(39\d\d|4000)$/) }, { TTL: "0" }]);
+  });
+
   test("the keys of an expired lease are deleted", async () => {
     await client.call("Lease", "LeaseGrant", { TTL: 2, ID: 5 });
     await client.call("KV", "Put", { key, lease: 5 });

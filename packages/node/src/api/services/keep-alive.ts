@@ -10,6 +10,11 @@ import { OK } from "../status.ts";
 
 /** With so many renewals of all streams under way, a stream waits for its own before it reads on. Each takes memory. */
 const UNDER_WAY_MAX = 10_000;
+/** Each stream may have so many all the same, so that one client can't slow the others down. */
+const OWN_MIN = 16;
+
+/** An answer, and when the renewal was confirmed, by `performance.now`. */
+type Renewed = { readonly response: LeaseKeepAliveResponse; readonly at: number };
 
 /** Begins each renewal when it arrives, and sends the answers in the order of the requests. */
 export function keepAliveMethod(member: ApiMember): NamedMethod {
@@ -20,13 +25,22 @@ export function keepAliveMethod(member: ApiMember): NamedMethod {
     (send, server, _, fail) => {
       /** Resolves when all answers so far are sent. */
       let answered: Promise<void> = Promise.resolve();
+      let own = 0;
       /** Not null while the client has not taken its answers. */
       let room: Promise<void> | null = null;
       let onRoom = (): void => undefined;
-      const answer = (result: PromiseSettledResult<LeaseKeepAliveResponse>): void => {
-        underWay -= 1;
-        if (result.status === "rejected") fail(result.reason);
-        else if (!send(result.value)) room ??= new Promise((resolve) => (onRoom = resolve));
+      const answer = async (request: LeaseRequest, before: Promise<void>): Promise<void> => {
+        try {
+          const [result] = await Promise.allSettled([renewed(member, request), before]);
+          if (result.status === "rejected") return fail(result.reason);
+          const response = aged(result.value) ?? (await renewed(member, request)).response;
+          if (!send(response)) room ??= new Promise((resolve) => (onRoom = resolve));
+        } catch (error) {
+          fail(error);
+        } finally {
+          underWay -= 1;
+          own -= 1;
+        }
       };
       const drained = (): void => {
         room = null;
@@ -35,8 +49,9 @@ export function keepAliveMethod(member: ApiMember): NamedMethod {
       return {
         async message(request) {
           underWay += 1;
-          answered = Promise.allSettled([renewed(member, request), answered]).then(([result]) => answer(result));
-          if (underWay >= UNDER_WAY_MAX) await answered;
+          own += 1;
+          answered = answer(request, answered);
+          if (underWay >= UNDER_WAY_MAX && own >= OWN_MIN) await answered;
           await room;
         },
         end: () => void answered.then(() => server.finish(OK)),
@@ -47,11 +62,18 @@ export function keepAliveMethod(member: ApiMember): NamedMethod {
   );
 }
 
-async function renewed(member: ApiMember, { ID }: LeaseRequest): Promise<LeaseKeepAliveResponse> {
+async function renewed(member: ApiMember, { ID }: LeaseRequest): Promise<Renewed> {
   demandVoter(member);
   // Read the header before renewing the lease: otherwise the answer could name a revision at which the lease had already ended.
   const header = member.header();
   const id = leaseIdOf(ID);
   const life = isPositive(id) ? await member.backend.keepLeaseAlive(id) : null;
-  return { header, ID, TTL: life?.ttl ?? 0 };
+  return { response: { header, ID, TTL: life?.ttl ?? 0 }, at: performance.now() };
+}
+
+/** The answer without the time that it has waited for earlier ones. Null if the lease may have ended since. */
+function aged({ response, at }: Renewed): LeaseKeepAliveResponse | null {
+  const left = response.TTL - Math.floor((performance.now() - at) / 1000);
+  if (response.TTL === 0) return response;
+  return left > 0 ? { ...response, TTL: left } : null;
 }

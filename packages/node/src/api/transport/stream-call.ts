@@ -7,6 +7,9 @@ import type { Exchange } from "./exchange.ts";
 import type { CallContext, Message, ServerStream, StreamHandler, StreamMethod } from "./transport.ts";
 import type { CallOptions } from "./unary-call.ts";
 
+/** After so many messages, the rest waits for the next turn. */
+const SLICE_MESSAGES = 256;
+
 export class StreamCall implements ServerStream {
   readonly #exchange: Exchange;
   readonly #timer: NodeJS.Timeout | null;
@@ -14,7 +17,11 @@ export class StreamCall implements ServerStream {
   readonly #handler: StreamHandler | null;
   /** Messages that the handler has not received yet. */
   #waiting: Uint8Array[] = [];
+  /** The same for those that came before them, the next one last. */
+  #earlier: Uint8Array[] = [];
+  #handled = 0;
   #isHandling = false;
+  #isPaused = false;
   #isEnded = false;
   /** Whether the client stopped within a message. */
   #isBroken = false;
@@ -60,6 +67,7 @@ export class StreamCall implements ServerStream {
     if (!this.#end(status.code)) return;
     // Later messages are ignored.
     this.#waiting = [];
+    this.#earlier = [];
     this.#exchange.ignoreRest();
     this.#exchange.finish(status);
   }
@@ -93,8 +101,9 @@ export class StreamCall implements ServerStream {
     const handler = this.#handler;
     if (handler === null || this.#isHandling) return;
     while (!this.#isOver) {
-      const message = this.#waiting.shift();
-      if (message === undefined) return this.#atEnd(handler);
+      if (this.#earlier.length === 0) [this.#earlier, this.#waiting] = [this.#waiting.reverse(), this.#earlier];
+      const message = this.#earlier.pop();
+      if (message === undefined) return this.#onAllHandled(handler);
       let taken: void | Promise<void>;
       try {
         taken = handler.message(message);
@@ -107,18 +116,28 @@ export class StreamCall implements ServerStream {
 
   #wait(taken: Promise<void>): void {
     this.#isHandling = true;
+    this.#isPaused = true;
     this.#exchange.pause();
+    const goOn = (): void => {
+      this.#isHandling = false;
+      this.#next();
+    };
     taken.then(
       () => {
-        this.#isHandling = false;
-        if (!this.#isOver) this.#exchange.resume();
-        this.#next();
+        this.#handled += 1;
+        if (this.#handled % SLICE_MESSAGES === 0) setImmediate(goOn);
+        else goOn();
       },
       (error: unknown) => this.finish(statusOf(error)),
     );
   }
 
-  #atEnd(handler: StreamHandler): void {
+  /** Only now may the client send more, or its messages would pile up here. */
+  #onAllHandled(handler: StreamHandler): void {
+    if (this.#isPaused) {
+      this.#isPaused = false;
+      this.#exchange.resume();
+    }
     if (!this.#isEnded) return;
     if (this.#isBroken) {
       return this.finish({ code: CODE.internal, message: "grpc: the stream ended within a message" });

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import type { Exchange } from "./exchange.ts";
+import { StreamCall } from "./stream-call.ts";
+import type { CallContext, StreamMethod } from "./transport.ts";
+
+test("a burst of messages is handled in order over several turns, and no more are read until it is", async () => {
+  const handled: number[] = [];
+  const resumedAt: number[] = [];
+  const exchange = { pause: () => undefined, resume: () => void resumedAt.push(handled.length) } as Exchange;
+  const nothing = (): void => undefined;
+  let onEnd = nothing;
+  const ended = new Promise<void>((resolve) => (onEnd = resolve));
+  const message = (bytes: Uint8Array): Promise<void> => Promise.resolve(void handled.push(bytes[0] ?? 0));
+  const method: StreamMethod = {
+    kind: "stream",
+    open: () => ({ message, end: onEnd, drained: nothing, closed: nothing }),
+  };
+  void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, nothing);
+  const sent = Array.from({ length: 5_000 }, (_, at) => at % 256);
+  for (const byte of sent) exchange.listener?.message(Uint8Array.of(byte));
+  exchange.listener?.end(false);
+  await new Promise((resolve) => setImmediate(resolve));
+  expect(handled.length).toBeLessThan(1_000);
+  await ended;
+  expect([handled, resumedAt]).toEqual([sent, [5_000]]);
+});
