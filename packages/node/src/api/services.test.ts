@@ -300,7 +300,7 @@ describe.each([
   });
 
   test("the answer to a renewal that has waited for an earlier one promises only the time that is left", async () => {
-    let endFirst = (_: null): void => undefined;
+    let endFirst: (life: null) => void = () => undefined;
     const life = (ttl: number): LeaseLife => ({ ttl, grantedTtl: ttl });
     const renew = vi.spyOn(served.backend, "keepLeaseAlive").mockResolvedValue(null);
     renew.mockReturnValueOnce(new Promise((resolve) => (endFirst = resolve)));

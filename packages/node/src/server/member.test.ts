@@ -3,7 +3,7 @@
 import { setImmediate } from "node:timers/promises";
 import { nodeId } from "@quorate/core";
 import type { Plain } from "@quorate/core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { memoryShares } from "../memory.ts";
 import { PeerError } from "../peers/index.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
@@ -26,8 +26,8 @@ type Forward = Parameters<MemberOptions["replicate"]>[1];
 /** A follower that asks its leader by `ask`. */
 function follower(
   ask: () => Promise<Plain>,
-  change: Partial<Pick<Replication, "propose" | "linearize" | "store">> &
-    Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure">> = {},
+  change: Partial<Pick<Replication, "propose" | "linearize" | "store" | "followers">> &
+    Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure" | "clock">> = {},
 ): { readonly member: Member; readonly forward: Forward; readonly listener: ReplicationListener | null } {
   let forward: Forward = () => Promise.reject(new Error("There is no replication."));
   let listener: ReplicationListener | null = null;
@@ -46,7 +46,7 @@ function follower(
     changeMembership: () => false,
     keepsAcknowledged: true,
     acknowledgedBy: () => null,
-    followers: () => null,
+    followers: change.followers ?? (() => null),
     store: change.store ?? storeMachine.initial,
     applied: 0,
     appliedThrough: 0,
@@ -87,7 +87,7 @@ function follower(
     diskSize: () => 0,
     isUnmarked: () => false,
     onFounded: () => undefined,
-    clock: new FakeClock(),
+    clock: change.clock ?? new FakeClock(),
     spans: null,
     events: {
       onLeader: () => undefined,
@@ -181,6 +181,17 @@ test("a session's request reaches the store of a member that runs out of memory 
   await expect(answerWith(storeMachine.initial)).rejects.toMatchObject({ fault: "tooManyRequests" });
   const alarm = { type: "alarmRaise", member: "00000000000000a1", alarm: "noSpace" } as const;
   expect(await answerWith(after(alarm))).toMatchObject({ ok: true });
+});
+
+test("a leader looks again before it refuses a change, since followers count as silent for a moment", async () => {
+  const clock = new FakeClock();
+  const followers = vi.fn<Replication["followers"]>(() => []);
+  followers.mockReturnValueOnce([{ node: leader, match: 0, isActive: false }]);
+  const { member } = follower(never, { clock, followers });
+  const answer = member.answer(leader, { type: "mayChange", change: { type: "promote", id: leader } });
+  await setImmediate();
+  clock.advance(20);
+  expect([await answer, followers.mock.calls.length]).toEqual([{ type: "yes" }, 2]);
 });
 
 test("a member sends a snapshot without a leader, but not an empty one of a store that has not begun", async () => {

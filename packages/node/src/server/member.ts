@@ -42,7 +42,7 @@ import { answers, readQuestion } from "./member-words.ts";
 import type { ChangeAnswer, MembershipChange, Question } from "./member-words.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { Membership } from "./membership.ts";
-import { isInStep, takesPart, verdictOn } from "./reconfiguration.ts";
+import { isInStep, takesPart, SECOND_LOOK, verdictOn } from "./reconfiguration.ts";
 import { OlderCopyCheck } from "./older-copy.ts";
 import { RemovalQueue } from "./removal-queue.ts";
 import type { ReplicationListener } from "./replication-listener.ts";
@@ -434,7 +434,13 @@ export class Member implements Backend {
       const { strictReconfiguration: isStrict, peers } = this.#options;
       return verdictOn(change, this.#self, this.#replication, peers.status(), isStrict);
     };
-    return change.type === "remove" ? await this.#removals.ask(change.id, judge) : judge();
+    const look = async (): Promise<ChangeAnswer> =>
+      change.type === "remove" ? await this.#removals.ask(change.id, judge) : judge();
+    const first = await look();
+    if (first.type !== "no" || first.fault === "memberChanging") return first;
+    const { clock, electionMs } = this.#options;
+    await new Promise<void>((resolve) => void clock.alarm(clock.now() + SECOND_LOOK * electionMs, resolve));
+    return await look();
   }
 
   async #askMembers(of: NodeId | { readonly urls: readonly string[] }): Promise<readonly StoreMember[]> {

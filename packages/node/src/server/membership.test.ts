@@ -38,6 +38,7 @@ class Rig {
   looks = 0;
   clientUrls: readonly string[] | null = [`http://${A}:2`];
   connected: readonly MemberId[] = [B, C];
+  areActive = true;
   logged: Replication["loggedAddresses"] = new Map();
   /** The other members' answers about the members. */
   askMembers: (of: NodeId) => Promise<readonly Member[]> = () => Promise.reject(new Error("no answer"));
@@ -66,7 +67,7 @@ class Rig {
       changeMembership: (next, learners) => rig().note(`change to ${next.join(" ")} and ${learners.join(" ")}`),
       keepsAcknowledged: true,
       acknowledgedBy: () => null,
-      followers: () => [B, C].map((id, at) => ({ node: nodeId(id), match: at, isActive: true })),
+      followers: () => [B, C].map((id, at) => ({ node: nodeId(id), match: at, isActive: rig().areActive })),
       get store() {
         rig().looks += 1;
         return rig().store;
@@ -470,4 +471,23 @@ test("a retiring leader transfers leadership to the member with the longest log,
   await rig.turn({ leader: nodeId(C) });
   await rig.membership.retire();
   expect(rig.done).toEqual([]);
+});
+
+describe("a leader whose followers count as silent, since it has just checked its quorum", () => {
+  test("hands over to one that is connected", async () => {
+    const rig = Object.assign(new Rig(founders).list(...founders), { areActive: false, connected: [B] });
+    void rig.membership.retire();
+    expect(await rig.turn()).toContain(`transfer to ${B}`);
+  });
+
+  test("makes a new voter a learner only if they stay silent", async () => {
+    const rig = Object.assign(new Rig(founders).list(...founders, member(D)), { areActive: false });
+    await rig.turn();
+    const changesAfter = (ms: number): number => {
+      rig.clock.advance(ms);
+      rig.membership.onRefused({ type: "membership", learnersFirst: true });
+      return rig.done.length;
+    };
+    expect([0, ELECTION_MS / 10, ELECTION_MS / 10].map(changesAfter)).toEqual([0, 0, 1]);
+  });
 });

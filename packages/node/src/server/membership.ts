@@ -16,7 +16,7 @@ import { MemberError } from "./backend.ts";
 import type { MembershipResult } from "./backend.ts";
 import { RemovedError } from "./removed.ts";
 import type { ChangeAnswer, MembershipChange } from "./member-words.ts";
-import { isInStep, learningFirst, membershipOf, takesPart } from "./reconfiguration.ts";
+import { isInStep, learningFirst, membershipOf, SECOND_LOOK, takesPart } from "./reconfiguration.ts";
 import { Waiters } from "./waiters.ts";
 
 export type MembershipOptions = AddressBookOptions & {
@@ -48,6 +48,8 @@ export class Membership {
   /** This member's own commands in progress, and the earliest time of the next request for the configuration. */
   readonly #underWay = new Set<StoreCommand["type"]>();
   #notBefore = 0;
+  /** Since when the protocol refuses the list's configuration for lack of a quorum. */
+  #behindSince: number | null = null;
   /** The state seen in the latest turn, if there was nothing to do. */
   #atRest: readonly unknown[] | null = null;
   /** When the leader was lost. */
@@ -110,9 +112,10 @@ export class Membership {
     const replication = this.#options.replication();
     const { view } = replication;
     if (view.leader !== this.#self) return;
-    const voters = (replication.followers() ?? []).filter(
-      ({ node, isActive }) => isActive && view.voters.includes(node),
-    );
+    const all = (replication.followers() ?? []).filter(({ node }) => view.voters.includes(node));
+    const active = all.filter(({ isActive }) => isActive);
+    // See `SECOND_LOOK`.
+    const voters = active.length > 0 ? active : all.filter(({ node }) => this.#isConnected(node));
     const next = voters.reduce<(typeof voters)[number] | null>(
       (a, b) => (a === null || b.match > a.match ? b : a),
       null,
@@ -127,8 +130,11 @@ export class Membership {
 
   onRefused(refusal: Refusal): void {
     if (refusal.type === "membership") {
-      this.#notBefore = this.#options.clock.now() + this.#options.electionMs / 10;
-      if (refusal.learnersFirst) this.#teach();
+      const { clock, electionMs } = this.#options;
+      const now = clock.now();
+      this.#notBefore = now + electionMs / 10;
+      this.#behindSince = refusal.learnersFirst ? (this.#behindSince ?? now) : null;
+      if (now - (this.#behindSince ?? now) >= SECOND_LOOK * electionMs) this.#teach();
       return;
     }
     const fault = refusal.isTargetWrong ? "badTransferee" : "leaderChanged";
@@ -144,7 +150,10 @@ export class Membership {
     this.addresses.onTurn(view);
     this.#keepMembers(view);
     if (this.#isRemoved()) this.#leaveWhenAgreed(view);
-    if (this.#isDone(view)) this.#atRest = seen;
+    if (!view.isSettled || view.leader !== this.#self) this.#behindSince = null;
+    if (!this.#isDone(view)) return;
+    this.#atRest = seen;
+    this.#behindSince = null;
   }
 
   /** Everything on which the turn's work depends, except time and the members reported by others. */

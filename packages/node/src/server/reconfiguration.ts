@@ -55,6 +55,12 @@ function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
   return a.length === b.length && a.every((node) => b.includes(node));
 }
 
+/**
+ * When Raft's leader checks its quorum, all followers count as silent until they answer again. So it has to find them silent twice,
+ * this share of an election timeout apart.
+ */
+export const SECOND_LOOK: number = 1 / 5;
+
 /** The share of the log that a learner must have to become a voter, as in etcd. */
 const READY_SHARE = 0.9;
 
