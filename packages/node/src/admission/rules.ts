@@ -60,7 +60,7 @@ export function isSupported(recorded: ReadonlyMap<MemberId, Listing>): boolean {
   return [...recorded.values()].some(({ own, voters }) => {
     const agreeing = new Map([...recorded].filter(([, other]) => isSameSet(other.voters, voters)));
     const deciding = [...new Set([...agreeing.values()].flatMap((other) => other.deciding))];
-    return own === "new" && deciding.filter((id) => agreeing.has(id)).length >= majorityOf(deciding.length);
+    return own !== "missing" && deciding.filter((id) => agreeing.has(id)).length >= majorityOf(deciding.length);
   });
 }
 

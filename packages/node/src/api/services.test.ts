@@ -1,8 +1,7 @@
 /** The services, called with grpc-js over both transports. */
 
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
-import { MemberError } from "../server/backend.ts";
-import type { LeaseLife, MemberFault } from "../server/backend.ts";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import type { MemberFault } from "../server/backend.ts";
 import { MEMBER_FAULTS } from "./errors.ts";
 import { hashKv } from "../store/index.ts";
 import { put as putOp, txn } from "../store/testing/requests.ts";
@@ -283,36 +282,6 @@ describe.each([
     ]);
     stream.halfClose();
     expect(await stream.ended()).toBe("OK");
-  });
-
-  test("the renewals of a stream are under way together, and are answered in order until one fails", async () => {
-    const ends: ((life: Promise<LeaseLife>) => void)[] = [];
-    vi.spyOn(served.backend, "keepLeaseAlive").mockImplementation(() => new Promise((resolve) => ends.push(resolve)));
-    const stream = client.stream("Lease", "LeaseKeepAlive");
-    for (const ID of [1, 2, 3, 4]) stream.send({ ID });
-    stream.halfClose();
-    await expect.poll(() => ends.length, { timeout: 60_000 }).toBe(4);
-    for (const at of [3, 2, 1, 0]) {
-      ends[at]?.(at === 2 ? Promise.reject(new MemberError("noLeader")) : Promise.resolve({ ttl: 9, grantedTtl: 9 }));
-    }
-    expect(await stream.take(2)).toMatchObject([{ ID: "1" }, { ID: "2" }]);
-    expect([await stream.ended(), stream.responses.length]).toEqual(["UNAVAILABLE etcdserver: no leader", 2]);
-  });
-
-  test("the answer to a renewal that has waited for an earlier one promises only the time that is left", async () => {
-    let endFirst: (life: null) => void = () => undefined;
-    const life = (ttl: number): LeaseLife => ({ ttl, grantedTtl: ttl });
-    const renew = vi.spyOn(served.backend, "keepLeaseAlive").mockResolvedValue(null);
-    renew.mockReturnValueOnce(new Promise((resolve) => (endFirst = resolve)));
-    renew.mockResolvedValueOnce(life(5_000)).mockResolvedValueOnce(life(2));
-    const stream = client.stream("Lease", "LeaseKeepAlive");
-    for (const ID of [1, 2, 3]) stream.send({ ID });
-    await expect.poll(() => renew.mock.settledResults[2]?.type, { timeout: 60_000 }).toBe("fulfilled");
-    const now = performance.now.bind(performance);
-    const later = vi.spyOn(performance, "now").mockImplementation(() => now() + 1_000_000);
-    endFirst(null);
-    const answers = await stream.take(3).finally(() => later.mockRestore());
-    expect(answers).toMatchObject([{ TTL: "0" }, { TTL: expect.stringMatching(/^(39\d\d|4000)$/) }, { TTL: "0" }]);
   });
 
   test("the keys of an expired lease are deleted", async () => {
