@@ -48,7 +48,7 @@ export function openAdmission(given: {
       log.info({ dataDir }, "this member is admitted to the cluster");
     },
     onWaiting: (listings) => {
-      const lists = [...listings].map(([id, { voters }]) => `${id} names ${voters.join(", ")}`).join("; ");
+      const lists = [...listings].map(([id, listing]) => `${id} names ${listing.voters.join(", ")}`).join("; ");
       if (lists === loggedLists) return;
       loggedLists = lists;
       log.info(

@@ -12,6 +12,7 @@
  *   any of them can be lost.
  */
 
+import { isSameSet } from "../same-set.ts";
 import type { MemberId } from "../store/types.ts";
 import type { AdmissionRecord, Standing } from "./record.ts";
 import type { Introduction, Mismatch } from "./introduction.ts";
@@ -62,10 +63,6 @@ export function isSupported(recorded: ReadonlyMap<MemberId, Listing>): boolean {
     const deciding = [...new Set([...agreeing.values()].flatMap((other) => other.deciding))];
     return own !== "missing" && deciding.filter((id) => agreeing.has(id)).length >= majorityOf(deciding.length);
   });
-}
-
-function isSameSet(a: readonly MemberId[], b: readonly MemberId[]): boolean {
-  return a.length === b.length && a.every((id) => b.includes(id));
 }
 
 export function majorityOf(members: number): number {

@@ -300,7 +300,7 @@ export class Channel {
   }
 
   /**
-   * Protocols take a message for lost if there is no answer for some seconds, and send it again. On a slow line the copies would delay
+   * Protocols send a message again if its answer does not come within some seconds. On a slow line the copies would delay
    * the next answers even more. So nothing is added there until all has arrived; then the protocol hears of the loss, and sends
    * what is still missing.
    */

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import type { Plain } from "@quorate/core";
 import { clusterIdOf, memberIdOf } from "../config/ids.ts";
 import type { InitialMember, NodeOptions } from "../config/options.ts";
+import { isSameSet } from "../same-set.ts";
 import type { Member } from "../store/types.ts";
 import type { Identity } from "./identity.ts";
 import { answers } from "./member-words.ts";
@@ -161,10 +162,6 @@ async function joinCluster(options: BootstrapOptions, ask: AskCluster): Promise<
   }
   if (earlier !== null) return earlier;
   throw new BootstrapError(`The cluster could not be joined. ${complaints.join("; ")}.`);
-}
-
-function isSameSet(a: readonly string[], b: readonly string[]): boolean {
-  return a.length === b.length && a.every((item) => b.includes(item));
 }
 
 function namesOf(members: readonly InitialMember[]): string {

@@ -42,7 +42,7 @@ import { answers, readQuestion } from "./member-words.ts";
 import type { ChangeAnswer, MembershipChange, Question } from "./member-words.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { Membership } from "./membership.ts";
-import { isInStep, takesPart, SECOND_LOOK, verdictOn } from "./reconfiguration.ts";
+import { isInStep, SECOND_LOOK, takesPart, verdictOn } from "./reconfiguration.ts";
 import { OlderCopyCheck } from "./older-copy.ts";
 import { RemovalQueue } from "./removal-queue.ts";
 import type { ReplicationListener } from "./replication-listener.ts";

@@ -29,6 +29,8 @@ class Rig {
   readonly clock = new FakeClock();
   readonly done: string[] = [];
   readonly failures: unknown[] = [];
+  /** Who was told which addresses of this member. */
+  readonly told: string[] = [];
   view: ProtocolView;
   store: StoreState = storeMachine.initial;
   applied = 0;
@@ -104,7 +106,7 @@ class Rig {
         this.note(`propose ${command.type}`);
         return this.carryOut(command);
       },
-      tellUrls: () => Promise.resolve(),
+      tellUrls: (to, urls) => Promise.resolve(this.told.push(`${to} ${urls.join(" ")}`)),
       askMembers: (of) => {
         if (typeof of !== "string") throw new Error("No addresses are named here.");
         this.note(`ask ${of}`);
@@ -490,4 +492,14 @@ describe("a leader whose followers count as silent, since it has just checked it
     };
     expect([0, ELECTION_MS / 10, ELECTION_MS / 10].map(changesAfter)).toEqual([0, 0, 1]);
   });
+});
+
+test("a member that learns of its own move tells the others, since it has told them its old address", async () => {
+  const rig = new Rig(founders).list(...founders);
+  await rig.turn();
+  rig.told.length = 0;
+  rig.apply({ type: "memberUpdate", id: A, peerUrls: ["http://moved:1"] });
+  await rig.turn();
+  await rig.turn();
+  expect(rig.told).toEqual([`${B} http://moved:1`, `${C} http://moved:1`]);
 });

@@ -7,6 +7,7 @@
 import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
+import { isSameSet } from "../same-set.ts";
 import type { Member, MemberId } from "../store/types.ts";
 import type { PeerStatus } from "../peers/index.ts";
 import type { ChangeAnswer, MembershipChange } from "./member-words.ts";
@@ -49,10 +50,6 @@ export function takesPart(id: MemberId, { voters, learners }: ProtocolView): boo
 /** Whether no voter would be left after a change. */
 function isLastVoter(change: MembershipChange, { voters }: ProtocolView): boolean {
   return change.type === "remove" && voters.every((node) => node === change.id);
-}
-
-function isSameSet(a: readonly NodeId[], b: readonly NodeId[]): boolean {
-  return a.length === b.length && a.every((node) => b.includes(node));
 }
 
 /**

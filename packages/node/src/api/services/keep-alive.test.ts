@@ -47,3 +47,22 @@ test("the answer to a renewal that has waited for an earlier one promises only t
   const answers = await stream.take(3).finally(() => later.mockRestore());
   expect(answers).toMatchObject([{ TTL: "0" }, { TTL: expect.stringMatching(/^(39\d\d|4000)$/) }, { TTL: "0" }]);
 });
+
+test("a stream has 10,000 renewals under way at most, and leaves another one 16", async () => {
+  const begun = { "1": 0, "2": 0 };
+  const life = { ttl: 9, grantedTtl: 9 };
+  let release = (): void => undefined;
+  const released = new Promise<LeaseLife>((resolve) => (release = () => resolve(life)));
+  served.backend.keepLeaseAlive = (id) => {
+    begun[id === "1" ? "1" : "2"] += 1;
+    return released;
+  };
+  const [busy, other] = [client.stream("Lease", "LeaseKeepAlive"), client.stream("Lease", "LeaseKeepAlive")];
+  for (let at = 0; at < 10_100; at++) busy.send({ ID: 1 });
+  await expect.poll(() => begun["1"], { timeout: 60_000 }).toBeGreaterThanOrEqual(10_000);
+  for (let at = 0; at < 100; at++) other.send({ ID: 2 });
+  await expect.poll(() => begun["2"], { timeout: 60_000 }).toBeGreaterThanOrEqual(16);
+  expect(begun).toEqual({ "1": 10_000, "2": 16 });
+  release();
+  await Promise.all([busy.take(10_100), other.take(100)]);
+});
