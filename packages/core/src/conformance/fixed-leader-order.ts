@@ -21,6 +21,7 @@ export const fixedLeaderOrder: OrderSubject<FixedLeader> = {
     epochAt,
     isLeader: (state) => leaderOf(state) !== null,
     commitIndex: ({ volatile }) => volatile.commitIndex,
+    matches: (state) => leaderOf(state)?.progress ?? [],
     isQuorum: ({ nodes, self }, state, holders) => {
       return holders.length > nodes.length / 2 && (leaderOf(state) === null || holders.includes(self));
     },

@@ -5,7 +5,7 @@
 
 import fc from "fast-check";
 import { changes, entryAt, firstIndex, lastIndex } from "../log/index.ts";
-import { leaderOf, multiPaxos } from "../multi-paxos/index.ts";
+import { leaderOf, matchOf, multiPaxos } from "../multi-paxos/index.ts";
 import type { Config, Entry, MultiPaxos, MultiPaxosState, MultiPaxosStep, Timer } from "../multi-paxos/index.ts";
 import { timersOf } from "../multi-paxos/roles.ts";
 import { ballotOf } from "../multi-paxos/slots.ts";
@@ -30,6 +30,7 @@ export const multiPaxosOrder: OrderSubject<MultiPaxos> = {
     epochAt: ({ log }, index) => (index === log.before ? 0 : ballotOf(entryAt(log, index))),
     isLeader: (state) => leaderOf(state) !== null,
     commitIndex: ({ volatile }) => volatile.delivered,
+    matches: (state) => (leaderOf(state)?.progress ?? []).map((of) => ({ node: of.node, match: matchOf(of) })),
     isQuorum: ({ nodes }, _, some) => isMajority(nodes, some),
   },
   request: (request) => request,

@@ -34,6 +34,7 @@ export const raftOrder: OrderSubject<Raft> = {
     epochAt: termAt,
     isLeader: ({ volatile }) => volatile.role.type === "leader",
     commitIndex: ({ volatile }) => volatile.commitIndex,
+    matches: ({ volatile: { role } }) => (role.type === "leader" ? role.progress : []),
     isQuorum: (config, state, nodes) => isQuorum(currentConfiguration(config, state), nodes),
   },
   request: (request) => request,

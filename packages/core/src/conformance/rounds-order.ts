@@ -24,6 +24,7 @@ export const paxosRoundsOrder: OrderSubject<Rounds<Paxos>> = {
     epochAt: () => 0,
     isLeader: coordinates,
     commitIndex: (state) => lastIndex(latestDurable(state).log),
+    matches: () => [],
     isQuorum: () => true,
   },
   request: (request) => request,

@@ -22,6 +22,7 @@ export const vrOrder: OrderSubject<ViewstampedReplication> = {
     epochAt: viewAt,
     isLeader: (state) => leaderOf(state) !== null,
     commitIndex: ({ volatile }) => volatile.commitNumber,
+    matches: (state) => leaderOf(state)?.progress ?? [],
     // A node may commit the last operation of an epoch in the step in which it begins to lead. It is in the next epoch afterwards.
     isQuorum: (_, state, some) => {
       const { groups } = state.durable;

@@ -22,6 +22,7 @@ export const zabOrder: OrderSubject<Zab> = {
     epochAt,
     isLeader: (state) => leaderOf(state) !== null,
     commitIndex: ({ volatile }) => volatile.commitIndex,
+    matches: (state) => leaderOf(state)?.progress ?? [],
     isQuorum: (config, state, holders) => isQuorum(configurationOf(config, state), holders),
   },
   request: (request) => request,

@@ -99,6 +99,14 @@ const faults: readonly (readonly [string, Protocol<Zab>])[] = [
     })),
   ],
   ["committedIsDurable", changed("ackLeader", (message) => ({ ...message, index: message.index + 1 }))],
+  [
+    "acknowledgedStays",
+    {
+      ...zab,
+      start: (config, durable) =>
+        zab.start(config, { ...durable, log: truncateAfter(durable.log, durable.log.before) }),
+    },
+  ],
   ["stateMachineSafety", changed("snap", (message) => ({ ...message, chunks: message.chunks.map(() => 0) }))],
   [
     "leaderAppendOnly",

@@ -78,6 +78,7 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
     return progress.map(({ node: id, match, silent }) => ({ node: id, match, isActive: silent < silentHeartbeats }));
   },
 
+  keepsAcknowledged: true,
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),

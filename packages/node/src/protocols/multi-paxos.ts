@@ -126,6 +126,7 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
     return progress.map((of) => ({ node: of.node, match: matchOf(of), isActive: of.silent < silentHeartbeats }));
   },
 
+  keepsAcknowledged: true,
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),

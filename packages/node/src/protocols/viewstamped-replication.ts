@@ -120,6 +120,7 @@ export const viewstampedReplicationRunnable: Runnable<ViewstampedReplication> = 
     return progress.map(({ node, match, silent }) => ({ node, match, isActive: silent < silentHeartbeats }));
   },
 
+  keepsAcknowledged: true,
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),

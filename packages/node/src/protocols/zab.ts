@@ -92,6 +92,7 @@ export const zabRunnable: Runnable<Zab> = {
     });
   },
 
+  keepsAcknowledged: true,
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),

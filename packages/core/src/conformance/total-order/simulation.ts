@@ -4,6 +4,7 @@ import type { Input, NodeId, Signature, State, Step } from "../../protocol.ts";
 import { Cluster } from "../cluster.ts";
 import type { Calls, Envelope, Node } from "../cluster.ts";
 import { choose, perform } from "../schedule.ts";
+import { Acknowledged } from "./acknowledged.ts";
 import { Clients } from "./clients.ts";
 import type { Asked, CommonAsked, OrderEvent } from "./events.ts";
 import { LogProperties } from "./log-properties.ts";
@@ -235,7 +236,8 @@ export class Simulation<S extends Signature> {
 
   /** The protocol's functions, with checks of their results. A configuration identifies its node. */
   #watched(members: readonly (readonly [NodeId, S["config"]])[]): Calls<S> {
-    const { protocol } = this.#subject;
+    const { protocol, view } = this.#subject;
+    const acknowledged = new Acknowledged(view);
     const idOf = (config: S["config"]): NodeId => {
       const [id] = members.find(([, own]) => own === config) ?? [];
       if (id === undefined) throw new Error("This configuration belongs to no node.");
@@ -257,6 +259,7 @@ export class Simulation<S extends Signature> {
         // The promises of this protocol alone come first, since it is closer to the cause of a failure.
         this.#watcher.onStep?.(config, state, input, step, timers);
         this.#properties?.step(idOf(config), config, state, step.state);
+        acknowledged.onStep(idOf(config), step.state, this.#cluster?.nodes ?? []);
         return step;
       },
     };

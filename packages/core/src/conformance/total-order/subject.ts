@@ -27,6 +27,8 @@ export interface LogView<S extends Signature> {
   readonly isLeader: (state: State<S>) => boolean;
   /** The index up to which this node knows the order to be decided. */
   readonly commitIndex: (state: State<S>) => number;
+  /** The index up to which each other node has the log, as far as this leader knows. Empty for other nodes. */
+  readonly matches: (state: State<S>) => readonly { readonly node: NodeId; readonly match: number }[];
   /** Whether the leader with that state may commit what these nodes have on their disks. */
   readonly isQuorum: (config: S["config"], state: State<S>, nodes: readonly NodeId[]) => boolean;
 }
