@@ -35,6 +35,7 @@ export const STORE_ERRORS: Readonly<Record<StoreError, Status>> = {
   peerUrlExists: etcd(CODE.failedPrecondition, "Peer URLs already exists"),
   memberNotLearner: etcd(CODE.failedPrecondition, "can only promote a learner member"),
   tooManyLearners: etcd(CODE.failedPrecondition, "too many learner members in cluster"),
+  lastVoter: etcd(CODE.unavailable, "unhealthy cluster"),
   sessionExpired: own(
     CODE.failedPrecondition,
     "there is no such session, or it has expired: this request was not carried out now, and may have been before",

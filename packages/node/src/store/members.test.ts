@@ -76,6 +76,14 @@ describe("members", () => {
     expect(errorOf(one, { type: "memberAdd", member: member("d") })).toBe(null);
   });
 
+  test("keep their last voter, also beside a learner", () => {
+    const learner = member("c", { isLearner: true });
+    const one = run(state, { type: "memberRemove", id: a.id }).state;
+    const taught = run(one, { type: "memberAdd", member: learner }).state;
+    for (const of of [one, taught]) expect(errorOf(of, { type: "memberRemove", id: b.id })).toBe("lastVoter");
+    expect(errorOf(taught, { type: "memberRemove", id: learner.id })).toBe(null);
+  });
+
   test("can't return with a removed id", () => {
     const without = run(state, { type: "memberRemove", id: a.id }).state;
     expect(errorOf(without, { type: "memberAdd", member: a })).toBe("memberNotFound");

@@ -24,13 +24,12 @@ export function onMemberAdd(state: StoreState, { member }: CommandOf<"memberAdd"
   return done({ ...state, members: inOrder([...members, member]) });
 }
 
+/** The last voter stays. No leader allows its removal, but two leaders may each have allowed the removal of one of two voters. */
 export function onMemberRemove(state: StoreState, { id }: CommandOf<"memberRemove">): Applied {
   if (memberOf(state, id) === null) return failed(state, "memberNotFound");
-  return done({
-    ...state,
-    members: state.members.filter((member) => member.id !== id),
-    removedMembers: [...state.removedMembers, id].sort(compareBytes),
-  });
+  const members = state.members.filter((member) => member.id !== id);
+  if (members.every(({ isLearner }) => isLearner)) return failed(state, "lastVoter");
+  return done({ ...state, members, removedMembers: [...state.removedMembers, id].sort(compareBytes) });
 }
 
 export function onMemberUpdate(state: StoreState, { id, peerUrls }: CommandOf<"memberUpdate">): Applied {

@@ -171,7 +171,8 @@ export type StoreError =
   | "memberExists"
   | "peerUrlExists"
   | "memberNotLearner"
-  | "tooManyLearners";
+  | "tooManyLearners"
+  | "lastVoter";
 
 export type RangeResult = {
   readonly type: "range";
