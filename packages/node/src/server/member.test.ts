@@ -27,7 +27,8 @@ type Forward = Parameters<MemberOptions["replicate"]>[1];
 function follower(
   ask: () => Promise<Plain>,
   change: Partial<Pick<Replication, "propose" | "linearize" | "store" | "followers">> &
-    Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure" | "clock">> = {},
+    Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure" | "clock">> &
+    Partial<Pick<MemberOptions["events"], "onSetback">> = {},
 ): { readonly member: Member; readonly forward: Forward; readonly listener: ReplicationListener | null } {
   let forward: Forward = () => Promise.reject(new Error("There is no replication."));
   let listener: ReplicationListener | null = null;
@@ -99,7 +100,7 @@ function follower(
       onPause: () => undefined,
       onHung: () => undefined,
       onStrange: () => undefined,
-      onSetback: () => undefined,
+      onSetback: change.onSetback ?? (() => undefined),
     },
     onFailure: change.onFailure ?? (() => undefined),
   });
@@ -241,4 +242,17 @@ test("a member ends if its leader knows that its data directory is an older copy
   await setImmediate();
   expect(failures).toEqual([expect.any(OlderCopyError)]);
   member.stop();
+});
+
+test("renewals that fail together are logged once a second", async () => {
+  const clock = new FakeClock();
+  const onSetback = vi.fn();
+  const { member } = follower(() => Promise.reject(new PeerError("unreachable", "")), { clock, onSetback });
+  const linesAfter = async (ms: number): Promise<number> => {
+    clock.advance(ms);
+    for (const id of ["1", "2", "3"]) member.keepLeaseAlive(id).catch(() => undefined);
+    await setImmediate();
+    return onSetback.mock.calls.length;
+  };
+  expect([await linesAfter(0), await linesAfter(999), await linesAfter(1)]).toEqual([1, 1, 2]);
 });

@@ -6,7 +6,6 @@
 
 import { nodeId, sizeOf as bytesOf } from "@quorate/core";
 import type { NodeId, Plain } from "@quorate/core";
-import { PeerError } from "../peers/index.ts";
 import type { ProtocolView } from "../protocols/index.ts";
 import {
   alarmsOf,
@@ -32,6 +31,7 @@ import type {
 import { MemberError } from "./backend.ts";
 import type { Backend, LeaseLife, MembershipResult, MemberStatus } from "./backend.ts";
 import { AutoCompactor } from "./auto-compactor.ts";
+import { ChangeJudge } from "./change-judge.ts";
 import { failover } from "./failover.ts";
 import { forwardTo } from "./forwarding.ts";
 import { memoryShares } from "../memory.ts";
@@ -39,12 +39,11 @@ import { demandFitting, mayBeUnbearable } from "./command-limits.ts";
 import { LeaseCalls } from "./lease-calls.ts";
 import { Lessor } from "./lessor.ts";
 import { answers, readQuestion } from "./member-words.ts";
-import type { ChangeAnswer, MembershipChange, Question } from "./member-words.ts";
+import type { Question } from "./member-words.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { Membership } from "./membership.ts";
-import { isInStep, SECOND_LOOK, takesPart, verdictOn } from "./reconfiguration.ts";
+import { takesPart } from "./reconfiguration.ts";
 import { OlderCopyCheck } from "./older-copy.ts";
-import { RemovalQueue } from "./removal-queue.ts";
 import type { ReplicationListener } from "./replication-listener.ts";
 import type { Replication } from "./replication-types.ts";
 import { snapshotFile } from "./snapshot-file.ts";
@@ -64,7 +63,7 @@ export class Member implements Backend {
   readonly #space: SpaceAlarm;
   /** The commands that wait until this member has caught up. Without a quorum that takes long. */
   readonly #catchingUp = new PendingBytes(memoryShares().catchUpBytes);
-  readonly #removals: RemovalQueue;
+  readonly #changes: ChangeJudge;
   readonly #olderCopy: OlderCopyCheck;
   readonly #appliedListeners = new Set<(store: StoreState) => void>();
   readonly #leaderListeners = new Set<(leader: MemberId | null) => void>();
@@ -114,7 +113,12 @@ export class Member implements Backend {
       store: () => this.store(),
       propose: (command) => this.#replication.propose(command),
     });
-    this.#removals = new RemovalQueue(options);
+    this.#changes = new ChangeJudge({
+      ...options,
+      self: this.#self,
+      leader: () => this.leader,
+      replication: () => this.#replication,
+    });
     this.#olderCopy = new OlderCopyCheck({
       self: this.memberId,
       peers: options.peers,
@@ -134,7 +138,7 @@ export class Member implements Backend {
       tellUrls: (to, peerUrls) => {
         return options.peers.ask(to, { type: "addresses", peerUrls } satisfies Question, options.requestTimeoutMs);
       },
-      mayChange: (change) => this.#mayChange(change),
+      mayChange: (change) => this.#changes.ask(change),
     });
     this.#replication = options.replicate(this.#listener(), (leader, commands) => {
       return forwardTo(options.peers, leader, commands, options.requestTimeoutMs);
@@ -317,7 +321,7 @@ export class Member implements Backend {
       case "leaseLife":
         return await this.#leases.answer(question);
       case "mayChange":
-        return await this.#judge(question.change);
+        return await this.#changes.judge(question.change);
       case "addresses":
         this.#membership.addresses.onTold(from, question.peerUrls);
         return null;
@@ -359,7 +363,7 @@ export class Member implements Backend {
       ...events,
       onApplied: (index, command, isOk) => {
         events.onApplied(index, command);
-        this.#removals.onApplied(command, isOk);
+        this.#changes.onApplied(command, isOk);
         if (this.#isLeader()) this.#lessor.onApplied(command, this.term, isOk);
       },
       onApplyFailed: (index, command, error) => events.onApplyFailed?.(index, command, error),
@@ -376,7 +380,7 @@ export class Member implements Backend {
         this.#noticeLeader(view);
         this.#olderCopy.onTurn(view);
         this.#membership.onTurn(view);
-        this.#removals.onTurn(() => isInStep(view, this.#replication.committedMembers));
+        this.#changes.onTurn(view);
         if (!hasNews) return;
         for (const listener of this.#appliedListeners) listener(this.store());
       },
@@ -403,7 +407,7 @@ export class Member implements Backend {
     this.#leadership = { leader, term };
     if (leader === this.#self) this.#lessor.onElected(term);
     else this.#lessor.onDeposed();
-    this.#removals.clear();
+    this.#changes.onLeadership();
     if (before.leader === leader) return;
     this.#options.events.onLeader(leader, term);
     for (const listener of this.#leaderListeners) listener(leader);
@@ -414,33 +418,6 @@ export class Member implements Backend {
     this.#replication.propose(command).catch((error: unknown) => {
       this.#options.events.onSetback(`The command ${command.type} of this member's own was not carried out.`, error);
     });
-  }
-
-  async #mayChange(change: MembershipChange): Promise<ChangeAnswer> {
-    const { leader } = this;
-    if (leader === null) throw new MemberError("noLeader");
-    if (this.#isLeader()) return await this.#judge(change);
-    const question: Question = { type: "mayChange", change };
-    try {
-      return answers.change(await this.#options.peers.ask(nodeId(leader), question, this.#options.requestTimeoutMs));
-    } catch (error) {
-      if (error instanceof PeerError) throw new MemberError(error.code === "timeout" ? "timeout" : "leaderChanged");
-      throw error;
-    }
-  }
-
-  async #judge(change: MembershipChange): Promise<ChangeAnswer> {
-    const judge = (): ChangeAnswer => {
-      const { strictReconfiguration: isStrict, peers } = this.#options;
-      return verdictOn(change, this.#self, this.#replication, peers.status(), isStrict);
-    };
-    const look = async (): Promise<ChangeAnswer> =>
-      change.type === "remove" ? await this.#removals.ask(change.id, judge) : judge();
-    const first = await look();
-    if (first.type !== "no" || first.fault === "memberChanging") return first;
-    const { clock, electionMs } = this.#options;
-    await new Promise<void>((resolve) => void clock.alarm(clock.now() + SECOND_LOOK * electionMs, resolve));
-    return await look();
   }
 
   async #askMembers(of: NodeId | { readonly urls: readonly string[] }): Promise<readonly StoreMember[]> {

@@ -1,153 +1,10 @@
-/** The configuration and the transport follow the list of members, and a removed member stops. */
-// Long for a reason: all of it needs the member, protocol and transport that the test has in its hands.
+/** The configuration follows the list of members, and a removed member stops. */
 
 import { nodeId } from "@quorate/core";
-import type { NodeId } from "@quorate/core";
 import { describe, expect, test } from "vitest";
-import type { ProtocolView } from "../protocols/index.ts";
-import { FakeClock } from "../shell/fake-clock.ts";
-import { membersOf, storeMachine } from "../store/index.ts";
-import type { StoreState } from "../store/state.ts";
-import type { Member, MemberId, StoreCommand, StoreResult } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
-import { Membership } from "./membership.ts";
-import type { Replication } from "./replication-types.ts";
 import { RemovedError } from "./removed.ts";
-
-const A = "00000000000000a1";
-const B = "00000000000000b2";
-const C = "00000000000000c3";
-const D = "00000000000000d4";
-const ELECTION_MS = 100;
-
-function member(id: MemberId, change: Partial<Member> = {}): Member {
-  return { id, name: id, peerUrls: [`http://${id}:1`], clientUrls: [`http://${id}:2`], isLearner: false, ...change };
-}
-
-/** The member A, with a protocol and a transport that the test controls. */
-class Rig {
-  readonly clock = new FakeClock();
-  readonly done: string[] = [];
-  readonly failures: unknown[] = [];
-  /** Who was told which addresses of this member. */
-  readonly told: string[] = [];
-  view: ProtocolView;
-  store: StoreState = storeMachine.initial;
-  applied = 0;
-  /** The committed list, if the store known to clients is older. */
-  committed: readonly Member[] | null = null;
-  /** The number of reads of the store. */
-  looks = 0;
-  clientUrls: readonly string[] | null = [`http://${A}:2`];
-  connected: readonly MemberId[] = [B, C];
-  areActive = true;
-  logged: Replication["loggedAddresses"] = new Map();
-  /** The other members' answers about the members. */
-  askMembers: (of: NodeId) => Promise<readonly Member[]> = () => Promise.reject(new Error("no answer"));
-  /** The result of commands: by default they are applied. */
-  carryOut: (command: StoreCommand) => Promise<StoreResult> = (command) => Promise.resolve(this.apply(command));
-  readonly membership: Membership;
-
-  constructor(founders: readonly Member[], voters = founders.map(({ id }) => id), isUnmarked = false) {
-    const view = { leader: nodeId(A), term: 1, commitIndex: 1, lastIndex: 1, learners: [], isSettled: true };
-    this.view = { ...view, voters: voters.map(nodeId) };
-    const rig = (): this => this;
-    const replication: Replication = {
-      begin: () => undefined,
-      ready: Promise.resolve(),
-      swept: () => Promise.resolve(),
-      stored: () => Promise.reject(new Error("membership saves no snapshots")),
-      propose: () => Promise.reject(new Error("membership uses its own function for proposals")),
-      linearize: () => Promise.resolve(),
-      takeForwarded: () => null,
-      receive: () => true,
-      transferLeadership: (to) => rig().note(`transfer to ${to}`),
-      failover: () => false,
-      hasFixedMembers: false,
-      hasNoLearners: false,
-      reportLoss: () => undefined,
-      changeMembership: (next, learners) => rig().note(`change to ${next.join(" ")} and ${learners.join(" ")}`),
-      keepsAcknowledged: true,
-      acknowledgedBy: () => null,
-      followers: () => [B, C].map((id, at) => ({ node: nodeId(id), match: at, isActive: rig().areActive })),
-      get store() {
-        rig().looks += 1;
-        return rig().store;
-      },
-      get committedMembers() {
-        return rig().committed ?? membersOf(rig().store);
-      },
-      get applied() {
-        return rig().applied;
-      },
-      appliedThrough: 0,
-      get loggedAddresses() {
-        return rig().logged;
-      },
-      get view() {
-        return rig().view;
-      },
-      pending: 0,
-      isHung: false,
-      stop: () => undefined,
-    };
-    this.membership = new Membership({
-      identity: { version: 1, protocol: "raft", clusterId: "c", memberId: A, bootstrap: voters, members: founders },
-      name: A,
-      clientUrls: () => this.clientUrls?.slice() ?? null,
-      token: "token",
-      peers: {
-        setPeer: (peer: NodeId, urls: readonly string[]) => void this.note(`peer ${peer} at ${urls.join(" ")}`),
-        removePeer: (peer: NodeId) => void this.note(`no peer ${peer}`),
-        status: () => this.connected.map((id) => ({ peer: nodeId(id), isConnected: true })),
-      },
-      replication: () => replication,
-      propose: (command) => {
-        this.note(`propose ${command.type}`);
-        return this.carryOut(command);
-      },
-      tellUrls: (to, urls) => Promise.resolve(this.told.push(`${to} ${urls.join(" ")}`)),
-      askMembers: (of) => {
-        if (typeof of !== "string") throw new Error("No addresses are named here.");
-        this.note(`ask ${of}`);
-        return this.askMembers(of);
-      },
-      mayChange: () => Promise.resolve({ type: "yes" }),
-      isUnmarked: () => isUnmarked,
-      requestTimeoutMs: 1_000,
-      electionMs: ELECTION_MS,
-      clock: this.clock,
-      events: { onStrange: (what) => void this.note(what), onSetback: () => undefined },
-      onFailure: (error) => this.failures.push(error),
-    });
-  }
-
-  note(what: string): boolean {
-    this.done.push(what);
-    return true;
-  }
-
-  apply(command: StoreCommand): StoreResult {
-    const { state, result } = storeMachine.apply(this.store, command, 1);
-    this.store = state;
-    return result;
-  }
-
-  list(...members: readonly Member[]): this {
-    this.apply({ type: "membersInit", members });
-    return this;
-  }
-
-  /** A turn of the shell, and its actions. */
-  async turn(change: Partial<ProtocolView> = {}): Promise<readonly string[]> {
-    this.view = { ...this.view, ...change };
-    this.membership.onTurn(this.view);
-    await new Promise((resolve) => setImmediate(resolve));
-    return this.done.splice(0);
-  }
-}
-
-const founders = [A, B, C].map((id) => member(id));
+import { A, B, C, D, ELECTION_MS, founders, member, Rig } from "./testing/membership-rig.ts";
 
 describe("the leader", () => {
   test("puts the founders into the list once, and no other member does", async () => {
@@ -213,38 +70,6 @@ test("a single member answers an addition before the new member runs, and others
   }
 });
 
-describe("the transport", () => {
-  test("knows the founders before there is a list, and then the list", async () => {
-    const rig = new Rig(founders);
-    const known = [B, C].map((id) => `peer ${id} at http://${id}:1`);
-    expect(await rig.turn({ leader: null })).toEqual(known);
-    rig.list(...founders);
-    rig.apply({ type: "memberUpdate", id: B, peerUrls: ["http://elsewhere:1"] });
-    expect(await rig.turn()).toEqual([`peer ${B} at http://elsewhere:1`]);
-  });
-
-  test("communicates with a removed member until the protocol has committed the removal", async () => {
-    const rig = new Rig(founders).list(...founders);
-    await rig.turn({ leader: nodeId(B) });
-    rig.apply({ type: "memberRemove", id: C });
-    expect(await rig.turn()).toEqual([]);
-    expect(await rig.turn({ voters: [nodeId(A), nodeId(B)], isSettled: false })).toEqual([]);
-    expect(await rig.turn({ isSettled: true })).toEqual([`no peer ${C}`]);
-  });
-
-  test("knows members that are in the log but not yet in the list, if they take part", async () => {
-    const rig = new Rig([member(A), member(B)], [A, B, D]);
-    rig.logged = new Map([
-      [B, ["http://moved:1"]],
-      [C, ["http://gone:1"]],
-      [D, ["http://new:1"]],
-    ]);
-    expect(await rig.turn({ leader: null })).toEqual([`peer ${B} at http://moved:1`, `peer ${D} at http://new:1`]);
-    // Between two memberships, even removed members may still count.
-    expect(await rig.turn({ isSettled: false })).toEqual([`peer ${C} at http://gone:1`]);
-  });
-});
-
 test("a member publishes its client URLs once they are known", async () => {
   const rig = new Rig(founders).list(...founders);
   rig.clientUrls = null;
@@ -264,51 +89,6 @@ test("a turn without changes reads the list only once, and changes are still not
   rig.apply({ type: "memberUpdate", id: B, peerUrls: ["http://moved:1"] });
   expect(await rig.turn()).toEqual([`peer ${B} at http://moved:1`]);
   expect(rig.looks).toBeGreaterThan(2);
-});
-
-describe("a member without a leader", () => {
-  test("asks the others for addresses, and uses all known ones until the list has the leader's", async () => {
-    const moved = member(C, { peerUrls: ["http://moved:1"] });
-    const rig = new Rig(founders).list(...founders);
-    await rig.turn({ leader: null });
-    rig.askMembers = () => Promise.resolve([member(A), member(B), moved]);
-    rig.clock.advance(3 * ELECTION_MS);
-    await rig.turn();
-    expect(await rig.turn()).toEqual([`peer ${C} at http://${C}:1 http://moved:1`]);
-    // It now has a leader, but has not yet received the leader's log.
-    expect(await rig.turn({ leader: nodeId(C) })).toEqual([]);
-    rig.apply({ type: "memberUpdate", id: C, peerUrls: moved.peerUrls });
-    expect(await rig.turn()).toEqual([`peer ${C} at http://moved:1`]);
-  });
-
-  test("asks the others for unknown members, and communicates with them until the list has them", async () => {
-    const rig = new Rig(founders).list(...founders);
-    await rig.turn({ leader: null });
-    rig.clock.advance(3 * ELECTION_MS - 1);
-    expect(await rig.turn()).toEqual([]);
-    rig.askMembers = (of) => (of === B ? Promise.reject(new Error("down")) : Promise.resolve([...founders, member(D)]));
-    rig.clock.advance(1);
-    expect(await rig.turn()).toEqual([`ask ${B}`, `ask ${C}`]);
-    expect(await rig.turn()).toEqual([`peer ${D} at http://${D}:1`]);
-    // Its leader is not in its list, which is still very old.
-    expect(await rig.turn({ leader: nodeId(D) })).toEqual([]);
-    rig.apply({ type: "memberAdd", member: member(D) });
-    expect(await rig.turn()).toEqual([]);
-    rig.apply({ type: "memberRemove", id: D });
-    expect(await rig.turn()).toEqual([`no peer ${D}`]);
-  });
-
-  test("repeats the question until there is one, and not afterwards", async () => {
-    const rig = new Rig(founders).list(...founders);
-    await rig.turn({ leader: null });
-    for (let times = 0; times < 2; times++) {
-      rig.clock.advance(3 * ELECTION_MS);
-      expect(await rig.turn()).toEqual([`ask ${B}`, `ask ${C}`]);
-    }
-    rig.clock.advance(3 * ELECTION_MS);
-    expect(await rig.turn({ leader: nodeId(B) })).toEqual([]);
-    expect(await rig.turn({ leader: null })).toEqual([]);
-  });
 });
 
 describe("a member that is removed", () => {
@@ -492,14 +272,4 @@ describe("a leader whose followers count as silent, since it has just checked it
     };
     expect([0, ELECTION_MS / 10, ELECTION_MS / 10].map(changesAfter)).toEqual([0, 0, 1]);
   });
-});
-
-test("a member that learns of its own move tells the others, since it has told them its old address", async () => {
-  const rig = new Rig(founders).list(...founders);
-  await rig.turn();
-  rig.told.length = 0;
-  rig.apply({ type: "memberUpdate", id: A, peerUrls: ["http://moved:1"] });
-  await rig.turn();
-  await rig.turn();
-  expect(rig.told).toEqual([`${B} http://moved:1`, `${C} http://moved:1`]);
 });

@@ -1,9 +1,12 @@
+import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { MemberError } from "../../server/backend.ts";
 import type { LeaseLife } from "../../server/backend.ts";
+import { ApiMember } from "../member.ts";
 import { ApiClient } from "../testing/client.ts";
-import { serve } from "../testing/serve.ts";
+import { serve, TEST_LIMITS } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
+import { keepAliveMethod } from "./keep-alive.ts";
 
 let served: Served;
 let client: ApiClient;
@@ -66,3 +69,21 @@ test("a stream has 10,000 renewals under way at most, and leaves another one 16"
   release();
   await Promise.all([busy.take(10_100), other.take(100)]);
 });
+
+test.each(["drained", "closed"] as const)(
+  "a stream whose client does not read takes no more until it is %s",
+  async (event) => {
+    const [, method] = keepAliveMethod(new ApiMember(served.backend, TEST_LIMITS, () => undefined));
+    if (method.kind !== "stream") throw new Error("Renewals are a stream.");
+    const stream = method.open({ send: () => false, finish: () => undefined }, { metadata: () => undefined });
+    await stream.message(new Uint8Array());
+    await setImmediate();
+    const onTaken = vi.fn();
+    void Promise.resolve(stream.message(new Uint8Array())).then(onTaken);
+    await setImmediate();
+    expect(onTaken).not.toHaveBeenCalled();
+    stream[event]();
+    await setImmediate();
+    expect(onTaken).toHaveBeenCalled();
+  },
+);

@@ -7,7 +7,7 @@ import type { OpenTransport } from "../transport/transport.ts";
 import type { WatchFigures } from "../watch/hub.ts";
 import { TestBackend } from "./backend.ts";
 
-const TEST_LIMITS: ApiLimits = {
+export const TEST_LIMITS: ApiLimits = {
   maxRequestBytes: 1.5 * 1024 * 1024,
   maxTxnOps: 128,
   maxConcurrentStreams: 1_000,
