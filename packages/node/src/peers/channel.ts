@@ -82,6 +82,11 @@ export class Channel {
     return this.#state.type === "open";
   }
 
+  /** Whether earlier frames may still be on their way here, so that a frame on another connection could overtake them. */
+  get isInUse(): boolean {
+    return this.isOpen || !this.#queue.isEmpty;
+  }
+
   /** Whether nothing has needed this connection yet. */
   get isIdle(): boolean {
     return this.#state.type === "idle";

@@ -95,8 +95,7 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
         log.warn({ peer: to, bytes: frame.length }, "a message is too long for a frame, and was dropped");
         return false;
       }
-      // Until the second connection is there, waiting for it would cost more than the wrong order.
-      const isAfterLong = isInOrder && channels.bulk.isOpen;
+      const isAfterLong = isInOrder && channels.bulk.isInUse;
       return (isAfterLong ? channels.bulk : channelFor(channels, frame, limits)).send(frame);
     },
 

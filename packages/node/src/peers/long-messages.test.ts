@@ -1,0 +1,83 @@
+/** The second connection, for long messages. */
+
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { acquaint, closeAll, isConnected, openMember, SOON_MS, until } from "./fixture.ts";
+
+afterEach(closeAll);
+
+test("a large message uses another connection than small ones, and arrives complete", async () => {
+  const [a, b] = [await openMember("a"), await openMember("b")];
+  acquaint(a, b);
+  await until(() => isConnected(a, b));
+  const chunk = new Uint8Array(3_000_000).map((_, index) => index % 251);
+  a.peers.send(b.id, { chunk });
+  a.peers.send(b.id, "heartbeat");
+  await until(() => b.got.length === 2);
+  // The small one need not wait for the large one's connection.
+  expect(b.got[0]?.message).toBe("heartbeat");
+  expect(Buffer.compare(Buffer.from(chunk), bytesIn(b.got[1]?.message))).toBe(0);
+});
+
+test("the first long messages are not dropped while their connection is being made", async () => {
+  const limits = { pingMs: SOON_MS };
+  const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
+  acquaint(a, b);
+  await until(() => isConnected(a, b));
+  for (let at = 0; at < 20; at++) expect(a.peers.send(b.id, new Uint8Array(250_000), true)).toBe(true);
+  await until(() => b.got.length === 20);
+});
+
+test("messages that take long to read are read in several turns", async () => {
+  const now = performance.now.bind(performance);
+  let [count, inTurn, most] = [0, 0, 0];
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + 5 * count);
+  onTestFinished(() => clock.mockRestore());
+  const onMessage = (): void => {
+    if (inTurn === 0) setImmediate(() => (inTurn = 0));
+    count += 1;
+    inTurn += 1;
+    most = Math.max(most, inTurn);
+  };
+  const limits = { pingMs: SOON_MS };
+  const [a, b] = [await openMember("a", { limits }), await openMember("b", { onMessage, limits })];
+  acquaint(a, b);
+  // Node reads 64 KiB at once, so each piece completes at most one of these.
+  const long = new Uint8Array(66_000);
+  a.peers.send(b.id, long);
+  // The connection for long messages is there.
+  await until(() => count === 1);
+  for (let at = 1; at < 100; at++) expect(a.peers.send(b.id, long)).toBe(true);
+  await until(() => count === 100);
+  // Node may have kept a piece from the last turn.
+  expect(most).toBeLessThanOrEqual(2);
+});
+
+test.each(["is there", "is still to be made"])(
+  "messages keep their order if the connection for long ones %s",
+  async (when) => {
+    const [a, b] = [await openMember("a"), await openMember("b")];
+    acquaint(a, b);
+    const long = new Uint8Array(3_000_000);
+    a.peers.send(b.id, when === "is there" ? long : "short");
+    await until(() => b.got.length === 1);
+    for (const message of ["entry 1", long, "entry 2", long, "entry 3"]) a.peers.send(b.id, message, true);
+    a.peers.send(b.id, "heartbeat");
+    await until(() => b.got.length === 7);
+    const short = b.got.slice(1).map(({ message }) => (typeof message === "string" ? message : "long"));
+    expect(short.filter((message) => message !== "heartbeat")).toEqual([
+      "entry 1",
+      "long",
+      "entry 2",
+      "long",
+      "entry 3",
+    ]);
+    expect(short.indexOf("heartbeat")).toBeLessThan(5);
+  },
+);
+
+function bytesIn(message: unknown): Buffer {
+  if (typeof message === "object" && message !== null && "chunk" in message && message.chunk instanceof Uint8Array) {
+    return Buffer.from(message.chunk);
+  }
+  throw new Error("no chunk");
+}
