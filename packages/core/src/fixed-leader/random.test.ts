@@ -36,6 +36,10 @@ const clusters: readonly (readonly [string, Case<FixedLeader>])[] = [
   ["one node", { subject, members: fixedLeaderMembers(["a"]) }],
   ["two nodes", { subject, members: fixedLeaderMembers(["a", "b"], SMALL) }],
   ["three nodes with small limits", three],
+  [
+    "three nodes that resend late",
+    { subject, members: fixedLeaderMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8 }) },
+  ],
   ["five nodes", { subject, members: fixedLeaderMembers(["a", "b", "c", "d", "e"]) }],
 ];
 

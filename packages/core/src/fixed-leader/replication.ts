@@ -1,6 +1,6 @@
 /** The leader's messages to its followers: entries, heartbeats, and snapshots. */
 
-import { asProbe, flow, flowOrAsk } from "../leader-log/index.ts";
+import { afterHeartbeat, flow, flowOrAsk } from "../leader-log/index.ts";
 import type { Outbox, Sending } from "../leader-log/index.ts";
 import { append } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
@@ -36,17 +36,10 @@ export function sendHeartbeats(config: Config, state: FixedLeaderState): FixedLe
   return sendToEach(state, (leader, progress) => flowOrAsk(outboxFor(config, state, leader, progress.node), progress));
 }
 
-/**
- * The same when the heartbeat timer fires. A follower without an answer for long is only asked where the logs agree, since it
- * would not get anything else.
- */
+/** The same when the heartbeat timer fires. */
 export function sendTimedHeartbeats(config: Config, state: FixedLeaderState): FixedLeaderStep {
   return sendToEach(state, (leader, progress) => {
-    const silent = Math.min(progress.silent + 1, config.silentHeartbeats);
-    const counted = { ...progress, silent };
-    const isGivenUp = silent === config.silentHeartbeats && progress.type !== "probe";
-    const outbox = outboxFor(config, state, leader, progress.node);
-    return flowOrAsk(outbox, isGivenUp ? asProbe(counted, progress.match) : counted);
+    return flowOrAsk(outboxFor(config, state, leader, progress.node), afterHeartbeat(config, progress));
   });
 }
 

@@ -1,4 +1,4 @@
-import type { FlowLimits, KnownRead, LeaderReads, LogEnd, Progress } from "../leader-log/index.ts";
+import type { FlowLimits, SilenceLimits, KnownRead, LeaderReads, LogEnd, Progress } from "../leader-log/index.ts";
 import type { Log, ReceivedChunks } from "../log/index.ts";
 import type { Plain } from "../plain/plain.ts";
 import type { Effect, Input, NodeId, Signature, State, Step } from "../protocol.ts";
@@ -123,12 +123,12 @@ export type Output = Deliver | Restore | Readable | (Refused<Request> & { readon
 export type Timer = "heartbeat" | "silence" | "transfer";
 
 /** The configuration of a node. Created by `fixedLeaderConfig`, whose options explain the fields. */
-export type Config = FlowLimits & {
-  readonly self: NodeId;
-  readonly cluster: string;
-  readonly nodes: readonly NodeId[];
-  readonly silentHeartbeats: number;
-};
+export type Config = FlowLimits &
+  SilenceLimits & {
+    readonly self: NodeId;
+    readonly cluster: string;
+    readonly nodes: readonly NodeId[];
+  };
 
 /** Total order broadcast through a fixed leader, which an operator can replace. */
 export interface FixedLeader extends Signature {

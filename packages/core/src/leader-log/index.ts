@@ -15,4 +15,6 @@ export type { LeaderReads, WaitingRead } from "./reads.ts";
 export { lastWhere } from "./search.ts";
 export { chunksFor, flow, flowOrAsk, probe } from "./sending.ts";
 export type { Outbox, Sending, Wanted } from "./sending.ts";
+export { afterHeartbeat, silenceLimits } from "./silence.ts";
+export type { SilenceLimits } from "./silence.ts";
 export { ownedAbove, ownerOf } from "./turns.ts";

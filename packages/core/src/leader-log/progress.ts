@@ -25,7 +25,7 @@ export type ProgressBase = {
   readonly match: number;
   /** The latest round of heartbeats that it has acknowledged. */
   readonly round: number;
-  /** The heartbeats since its last answer, up to `silentHeartbeats`. */
+  /** The heartbeats since its last answer, up to the higher of the `SilenceLimits`. */
   readonly silent: number;
 };
 

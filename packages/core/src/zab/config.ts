@@ -1,18 +1,19 @@
-import { assertPositive, flowLimits } from "../leader-log/index.ts";
-import type { FlowOptions } from "../leader-log/index.ts";
+import { flowLimits, silenceLimits } from "../leader-log/index.ts";
+import type { FlowOptions, SilenceLimits } from "../leader-log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Config } from "./types.ts";
 
 /** The options of `zabConfig`. */
-export type ZabOptions = FlowOptions & {
-  readonly self: NodeId;
-  /** The first nodes of the cluster, in any order. Empty if this node joins a cluster, whose leader then has to be asked for it. */
-  readonly nodes: readonly NodeId[];
-  /** The name of the cluster. Messages of other clusters are dropped. */
-  readonly cluster?: string;
-  /** After this many heartbeats without answers from a quorum, a leader gives up. Default: 10. */
-  readonly silentHeartbeats?: number;
-};
+export type ZabOptions = FlowOptions &
+  Pick<SilenceLimits, "resendAfterHeartbeats"> & {
+    readonly self: NodeId;
+    /** The first nodes of the cluster, in any order. Empty if this node joins a cluster, whose leader then has to be asked for it. */
+    readonly nodes: readonly NodeId[];
+    /** The name of the cluster. Messages of other clusters are dropped. */
+    readonly cluster?: string;
+    /** After this many heartbeats without answers from a quorum, a leader gives up. Default: 10. */
+    readonly silentHeartbeats?: number;
+  };
 
 /**
  * The configuration of the node `self`.
@@ -20,13 +21,12 @@ export type ZabOptions = FlowOptions & {
  * @throws RangeError if there are nodes and `self` is not among them, if a node is named twice, or if a number is not a positive safe integer
  */
 export function zabConfig(options: ZabOptions): Config {
-  const { self, cluster = "", silentHeartbeats = 10 } = options;
+  const { self, cluster = "" } = options;
   const nodes = [...options.nodes].sort();
   const twice = nodes.find((node, at) => node === nodes[at - 1]);
   if (twice !== undefined) throw new RangeError(`Node ${twice} is named twice.`);
   if (nodes.length > 0 && !nodes.includes(self)) {
     throw new RangeError(`Node ${self} is not among the nodes: ${nodes.join(", ")}.`);
   }
-  assertPositive({ silentHeartbeats });
-  return { self, cluster, nodes, ...flowLimits(options), silentHeartbeats };
+  return { self, cluster, nodes, ...flowLimits(options), ...silenceLimits(options) };
 }

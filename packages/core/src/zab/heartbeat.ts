@@ -1,10 +1,11 @@
 /** The messages that a node repeats with each heartbeat, since they may have been lost. */
 
+import { afterHeartbeat } from "../leader-log/index.ts";
 import { configurationOf, isQuorum, othersOf } from "./configuration.ts";
 import { announceEpoch } from "./discovery.ts";
 import { andThen, setTimer, unchanged, withRole } from "./effects.ts";
 import { look, voteToAll } from "./election.ts";
-import { sendTimedHeartbeats } from "./replication.ts";
+import { sendHeartbeats } from "./replication.ts";
 import type { Config, Discovering, Leader, ZabState, ZabStep } from "./types.ts";
 
 export function onHeartbeat(config: Config, state: ZabState): ZabStep {
@@ -39,12 +40,12 @@ function discoverOn(config: Config, state: ZabState, role: Discovering): ZabStep
  */
 function leadOn(config: Config, state: ZabState, leader: Leader): ZabStep {
   const { silentHeartbeats } = config;
-  const progress = leader.progress.map((of) => ({ ...of, silent: Math.min(of.silent + 1, silentHeartbeats) }));
+  const progress = leader.progress.map((of) => afterHeartbeat(config, of));
   const answering = progress.filter(({ silent }) => silent < silentHeartbeats).map(({ node }) => node);
   if (!isQuorum(configurationOf(config, state), [config.self, ...answering])) return look(config, state);
   const missing = othersOf(config, state).filter((id) => !progress.some(({ node }) => node === id));
   return andThen(
-    sendTimedHeartbeats(config, withRole(state, { ...leader, progress })),
+    sendHeartbeats(config, withRole(state, { ...leader, progress })),
     (next) => announceEpoch(config, next, missing),
     again,
   );

@@ -28,6 +28,10 @@ const clusters: readonly (readonly [string, Case<Zab>])[] = [
   ["one node", { subject, members: zabMembers(["a"]) }],
   ["two nodes", { subject, members: zabMembers(["a", "b"], SMALL) }],
   ["three nodes with small limits", three],
+  [
+    "three nodes that resend late",
+    { subject, members: zabMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8 }) },
+  ],
   ["five nodes", { subject, members: zabMembers(["a", "b", "c", "d", "e"]) }],
 ];
 

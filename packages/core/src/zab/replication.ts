@@ -1,6 +1,6 @@
 /** The leader's messages to the nodes that have accepted its epoch. */
 
-import { asProbe, flow, flowOrAsk } from "../leader-log/index.ts";
+import { flow, flowOrAsk } from "../leader-log/index.ts";
 import type { Outbox, Sending } from "../leader-log/index.ts";
 import { lastIndex } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
@@ -24,18 +24,6 @@ export function announceCommit(config: Config, state: ZabState, nodes: readonly 
 /** Sends something to each follower, so that it answers. */
 export function sendHeartbeats(config: Config, state: ZabState): ZabStep {
   return sendToEach(state, (leader, progress) => flowOrAsk(outboxFor(config, state, leader, progress.node), progress));
-}
-
-/**
- * The same when the heartbeat timer fires. A follower without an answer for long is only asked where the histories agree, since it
- * would not get anything else.
- */
-export function sendTimedHeartbeats(config: Config, state: ZabState): ZabStep {
-  return sendToEach(state, (leader, progress) => {
-    const isGivenUp = progress.silent === config.silentHeartbeats && progress.type !== "probe";
-    const outbox = outboxFor(config, state, leader, progress.node);
-    return flowOrAsk(outbox, isGivenUp ? asProbe(progress, progress.match) : progress);
-  });
 }
 
 /** The next message shows what was lost: the follower refuses it if it lacks anything that was sent before. */

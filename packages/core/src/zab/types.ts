@@ -1,4 +1,11 @@
-import type { FlowLimits, KnownRead, LeaderReads, LogSnapshot, Progress as AnyProgress } from "../leader-log/index.ts";
+import type {
+  FlowLimits,
+  SilenceLimits,
+  KnownRead,
+  LeaderReads,
+  LogSnapshot,
+  Progress as AnyProgress,
+} from "../leader-log/index.ts";
 import type { Log, ReceivedChunks } from "../log/index.ts";
 import type { Plain } from "../plain/plain.ts";
 import type { Effect, Input, NodeId, Signature, State, Step } from "../protocol.ts";
@@ -168,13 +175,13 @@ export type Output = Deliver | Restore | Readable | (Refused<Request> & { readon
 export type Timer = "heartbeat" | "silence" | "transfer";
 
 /** The configuration of a node. Created by `zabConfig`, whose options explain the fields. */
-export type Config = FlowLimits & {
-  readonly self: NodeId;
-  readonly cluster: string;
-  /** The first voters. Empty at a node that joins. */
-  readonly nodes: readonly NodeId[];
-  readonly silentHeartbeats: number;
-};
+export type Config = FlowLimits &
+  SilenceLimits & {
+    readonly self: NodeId;
+    readonly cluster: string;
+    /** The first voters. Empty at a node that joins. */
+    readonly nodes: readonly NodeId[];
+  };
 
 /** Zab: total order broadcast that also keeps the order of each primary. */
 export interface Zab extends Signature {

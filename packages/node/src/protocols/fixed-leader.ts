@@ -44,6 +44,8 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
       bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, SHORT_MESSAGE_BYTES),
       ...UNDER_WAY,
       uncommittedMax: 16_384,
+      // A follower answers the next heartbeat after a loss, so a missing answer is only slow.
+      resendAfterHeartbeats: 64,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),
     });
   },

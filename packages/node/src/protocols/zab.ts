@@ -53,6 +53,8 @@ export const zabRunnable: Runnable<Zab> = {
       bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, SHORT_MESSAGE_BYTES),
       ...UNDER_WAY,
       uncommittedMax: 16_384,
+      // A follower answers the next heartbeat after a loss, so a missing answer is only slow.
+      resendAfterHeartbeats: 64,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),
     });
   },

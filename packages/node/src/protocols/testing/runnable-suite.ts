@@ -3,7 +3,7 @@
 import { isTotalOrderOutput, log, nodeId } from "@quorate/core";
 import type { Deliver, NodeId, Plain, Signature, State, TotalOrderView } from "@quorate/core";
 import { Cluster } from "@quorate/core/conformance";
-import type { Node } from "@quorate/core/conformance";
+import type { Envelope, Node } from "@quorate/core/conformance";
 import { describe, expect, test } from "vitest";
 import { decode, encode } from "../../codec.ts";
 import type { ProtocolSetup, ProtocolView, Runnable } from "../runnable.ts";
@@ -32,6 +32,9 @@ function setupOf(self: NodeId): ProtocolSetup {
 /** Three members, and one that can join. Their messages and durable states are encoded and decoded on their way, as in a node. */
 class Trio<S extends Signature> {
   readonly cluster: Cluster<TotalOrderView<S>>;
+  /** The line to this member is slow: its messages are kept in `delayed`, and don't arrive by themselves. */
+  slow: NodeId | null = null;
+  readonly delayed: Envelope<TotalOrderView<S>>[] = [];
   readonly #runnable: Runnable<S>;
 
   constructor(runnable: Runnable<S>, initial: ((config: S["config"]) => S["durable"]) | null = null) {
@@ -43,6 +46,10 @@ class Trio<S extends Signature> {
         start: (config, durable) => protocol.start(config, this.#stored(durable)),
         step: (config, state, input) => {
           if (input.type !== "receive") return protocol.step(config, stateOf<S>(state), input);
+          if (this.slow !== null && this.node(this.slow).config === config) {
+            this.delayed.push({ from: input.from, to: this.slow, message: input.message });
+            return { state, effects: [] };
+          }
           const message = runnable.readMessage(decode(encode(input.message)));
           if (message === null) throw new Error(`A message can't be read: ${JSON.stringify(input.message)}`);
           expect(message).toEqual(input.message);
@@ -171,6 +178,27 @@ export function testRunnable<S extends Signature>(runnable: Runnable<S>): void {
         const [first] = stored;
         expect(runnable.deliveries(disk, first?.index ?? 0, commitIndex)).toEqual(stored.slice(1));
       }
+    });
+
+    test("sends each command once to a member whose line takes longer than an election timeout", () => {
+      const trio = new Trio(runnable);
+      trio.broadcast("x");
+      const leader = trio.led();
+      trio.beat();
+      trio.slow = members.find((id) => id !== leader) ?? null;
+      for (const command of ["first", "second"]) trio.broadcast(command);
+      for (let times = 0; times < 5; times++) trio.beat();
+      const copies = (): number =>
+        trio.delayed.filter(({ message }) => JSON.stringify(message).includes("second")).length;
+      const before = copies();
+      const { slow } = trio;
+      for (const envelope of trio.delayed.splice(0)) {
+        trio.slow = null;
+        trio.cluster.deliver(envelope);
+        trio.slow = slow;
+        trio.cluster.settle();
+      }
+      expect([before, copies()]).toEqual([1, 0]);
     });
 
     test("refuses messages of another form", () => {
