@@ -27,15 +27,16 @@ export class Orbits implements StateKeys {
   readonly #fromLo: Int32Array;
   readonly #fromHi: Int32Array;
 
-  constructor(images: Images) {
+  /** @param count how many of the permutations count; 1 for nothing but a state's own fingerprint */
+  constructor(images: Images, count: number = images.count) {
     this.#images = images;
     this.#slots = images.places.slots;
     this.#places = Array.from({ length: this.#slots + 1 }, (_, place) => images.at(place));
-    this.#count = images.count;
-    this.sumsLo = new Int32Array(images.count);
-    this.sumsHi = new Int32Array(images.count);
-    this.#fromLo = new Int32Array(images.count);
-    this.#fromHi = new Int32Array(images.count);
+    this.#count = count;
+    this.sumsLo = new Int32Array(count);
+    this.sumsHi = new Int32Array(count);
+    this.#fromLo = new Int32Array(count);
+    this.#fromHi = new Int32Array(count);
   }
 
   /** The next states are not successors of a known one. */
@@ -88,7 +89,7 @@ export class Orbits implements StateKeys {
   }
 
   #add(place: number, value: number): void {
-    const row = this.#images.form(place, value) * this.#count;
+    const row = this.#images.form(place, value) * this.#images.count;
     const { lo, hi } = this.#places[place] as PlaceImages;
     const { sumsLo, sumsHi } = this;
     for (let index = 0; index < this.#count; index++) {
@@ -98,7 +99,7 @@ export class Orbits implements StateKeys {
   }
 
   #subtract(place: number, value: number): void {
-    const row = this.#images.form(place, value) * this.#count;
+    const row = this.#images.form(place, value) * this.#images.count;
     const { lo, hi } = this.#places[place] as PlaceImages;
     const { sumsLo, sumsHi } = this;
     for (let index = 0; index < this.#count; index++) {

@@ -20,38 +20,35 @@ export class StepCheck {
   readonly #system: System;
   readonly #images: Images;
   readonly #twins: Twins;
-  readonly #sums: SuccessorSums;
+  readonly #expected: SuccessorSums;
+  readonly #found: SuccessorSums;
 
   constructor(system: System, images: Images, twins: Twins) {
     this.#system = system;
     this.#images = images;
     this.#twins = twins;
-    this.#sums = new SuccessorSums(system, images);
+    this.#expected = new SuccessorSums(system, images, images.count);
+    this.#found = new SuccessorSums(system, images, 1);
   }
 
   /**
-   * Compares the state at `from` with its twins.
+   * Compares the state at `from` with all its twins.
    *
    * @param steps the successors, or the results of all running timers
-   * @param permutations the twins to compare it with
    * @throws SpecError if a twin can do something else
    */
-  check(steps: Steps, permutations: readonly number[]): void {
+  check(steps: Steps): void {
     const { from } = this.#system;
     const { words, at, length, lo, hi } = from;
     const notes = Object.assign(new Notes(), from.notes);
     const twins = this.#twins.of(from);
-    const sums = this.#sumsOf(steps, twins[0] as Cursor);
-    const expectedLo = sums.lo.slice();
-    const expectedHi = sums.hi.slice();
-    for (const permutation of permutations) {
-      const twin = twins[permutation] as Cursor;
-      const isSame = this.#isAsExpected(
-        steps,
-        twin,
-        expectedLo[permutation] as number,
-        expectedHi[permutation] as number,
-      );
+    const expected = this.#sumsOf(this.#expected, steps, twins[0] as Cursor);
+    const compared = [0];
+    for (let permutation = 1; permutation < twins.length; permutation++) {
+      if (expected.repeats(permutation, compared)) continue;
+      compared.push(permutation);
+      const found = this.#sumsInTwin(steps, twins[permutation] as Cursor);
+      const isSame = found.lo[0] === expected.lo[permutation] && found.hi[0] === expected.hi[permutation];
       if (!isSame) throw this.#difference(twins, permutation);
     }
     Object.assign(from, { words, at, length, lo, hi });
@@ -68,19 +65,18 @@ export class StepCheck {
     }
   }
 
-  #sumsOf(steps: Steps, state: Cursor): SuccessorSums {
+  #sumsOf(sums: SuccessorSums, steps: Steps, state: Cursor): SuccessorSums {
     this.#images.isOfImage = !this.#images.areFound(state);
     try {
-      return this.#sums.of(steps, state);
+      return sums.of(steps, state);
     } finally {
       this.#images.isOfImage = false;
     }
   }
 
-  #isAsExpected(steps: Steps, twin: Cursor, lo: number, hi: number): boolean {
+  #sumsInTwin(steps: Steps, twin: Cursor): SuccessorSums {
     try {
-      const sums = this.#sumsOf(steps, twin);
-      return sums.lo[0] === lo && sums.hi[0] === hi;
+      return this.#sumsOf(this.#found, steps, twin);
     } catch (error) {
       // A search without the reduction would find that state too. But it may never be found if the names are not interchangeable.
       if (!(error instanceof SpecError)) throw error;
@@ -90,29 +86,36 @@ export class StepCheck {
   }
 }
 
-/** Adds up the fingerprints of all successors of a state, by permutation, so that their order does not matter. */
+/** Adds up the fingerprints of a state and of all its successors, by permutation, so that their order does not matter. */
 class SuccessorSums extends EverySuccessor {
   readonly lo: Int32Array;
   readonly hi: Int32Array;
   readonly #system: System;
   readonly #orbits: Orbits;
 
-  constructor(system: System, images: Images) {
+  /** @param count the number of permutations */
+  constructor(system: System, images: Images, count: number) {
     super();
     this.#system = system;
-    this.#orbits = new Orbits(images);
-    this.lo = new Int32Array(images.count);
-    this.hi = new Int32Array(images.count);
+    this.#orbits = new Orbits(images, count);
+    this.lo = new Int32Array(count);
+    this.hi = new Int32Array(count);
   }
 
   of(steps: Steps, state: Cursor): this {
     const { words, at, length } = state;
-    this.lo.fill(0);
-    this.hi.fill(0);
     this.#orbits.begin(state);
+    this.lo.set(this.#orbits.sumsLo);
+    this.hi.set(this.#orbits.sumsHi);
     enter(this.#system, { words, at, length, lo: 0, hi: 0 });
     this.#system[steps](this);
     return this;
+  }
+
+  /** Whether one of the `others` gives the same twin as `permutation`, with the same successors. */
+  repeats(permutation: number, others: readonly number[]): boolean {
+    const { lo, hi } = this;
+    return others.some((other) => lo[other] === lo[permutation] && hi[other] === hi[permutation]);
   }
 
   /** Whether the last successor breaks a property of node steps. */

@@ -17,8 +17,8 @@ import { Twins } from "./twins.ts";
  * A system that computes the same states as the one below it, and checks on the way that the declared names are interchangeable.
  *
  * A step of a cluster's node depends on the node's local state and its input alone, and is computed once. So it is enough to
- * compare a state with its twins when a function was really called for it. An action of a model may read anything, so each state
- * is compared with one of its twins as well. Properties are evaluated in all twins of each state.
+ * compare a state with its twins when a function was really called for it. An action of a model may read other parts in a twin, so
+ * each of its states is compared. Properties are evaluated in all twins of each state.
  */
 export class SymmetricSystem extends Layer<System> {
   /** The system without reductions. */
@@ -78,15 +78,14 @@ export class SymmetricSystem extends Layer<System> {
     this.#orbits.needsAll = this.#comparesAll;
     const calls = this.#calls;
     this.below.successors(sink);
-    if (this.#calls !== calls) this.#stepCheck.check("successors", this.#others);
-    else if (this.#readsAll && this.#others.length > 0) this.#stepCheck.check("successors", [this.#chosen()]);
+    if (this.#readsAll || this.#calls !== calls) this.#stepCheck.check("successors");
   }
 
   override timeouts(sink: Sink): void {
     this.#orbits.begin(this.from);
     const calls = this.#calls;
     this.below.timeouts(sink);
-    if (this.#calls !== calls) this.#stepCheck.check("timeouts", this.#others);
+    if (this.#calls !== calls) this.#stepCheck.check("timeouts");
   }
 
   /**
@@ -95,11 +94,6 @@ export class SymmetricSystem extends Layer<System> {
    */
   get #calls(): number {
     return lastCall.count - this.#predicates.calls + (this.#outcomes?.events.length ?? 0);
-  }
-
-  /** A permutation that depends on the state, so that all take their turns. */
-  #chosen(): number {
-    return 1 + ((this.from.lo >>> 0) % this.#others.length);
   }
 
   /** The initial states have to be the same ones after each exchange. */

@@ -241,6 +241,29 @@ describe("a wrong declaration ends the run and shows both results", () => {
     );
     expect(await refusalOf(subject)).toContain("is not possible");
   });
+
+  test("an action of a model is possible in a single state of an orbit, whichever that is", async () => {
+    const keys = ["a", "b", "c"] as const;
+    for (let guard = 0; guard < 64; guard++) {
+      const subject = model(
+        { n: functionOf(keys, 0), isBroken: value(false) },
+        {
+          actions: (action) => ({
+            raise: action({ key: keys }, ({ n }, { key }) => (n[key] < 3 ? { n: { [key]: n[key] + 1 } } : undefined)),
+            slip: action(({ n }) => {
+              return n.a === (guard & 3) && n.b === ((guard >> 2) & 3) && n.c === guard >> 4
+                ? { isBroken: true }
+                : undefined;
+            }),
+          }),
+          deadlock: "allowed",
+          always: { intact: ({ isBroken }) => !isBroken },
+          symmetry: { interchangeable: [keys] },
+        },
+      );
+      expect((await run(subject, { reduce: "symmetry" })).verdict, `guard ${guard}`).not.toBe("holds");
+    }
+  });
 });
 
 describe("a list that is declared as a set", () => {
