@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { EXIT } from "./exit.ts";
+import { judge } from "./expectation.ts";
 import { model, value } from "./model/model.ts";
 import type { ModelOptions } from "./model/model.ts";
 import { run } from "./run.ts";
@@ -48,4 +50,13 @@ test("a deadlock is one of the violations, but only if the spec forbids it", asy
     bounded: "holds",
     deadlock: "holds",
   });
+});
+
+test("a limit after the expected violation is not a success", async () => {
+  const actions: ModelOptions<typeof variables>["actions"] = (action) => ({ count: action(({ x }) => ({ x: x + 1 })) });
+  const build = () => model(variables, { actions, always: { known: ({ x }) => x < 3, other: ({ x }) => x < 4_000 } });
+  const result = await findAllViolations(spec({ about: "A counter.", build }), (given) =>
+    run(given.build({}), { statesMax: 100 }),
+  );
+  expect(judge(result, { verdict: "violated", property: "known" }).exitCode).toBe(EXIT.incomplete);
 });

@@ -28,7 +28,8 @@ export function judge(result: RunResult, given: Expectation | null): Outcome {
     return { exitCode: isDeadlock ? EXIT.deadlock : EXIT.safety, differences: [] };
   }
   const isBroken = violated.length > 0;
-  if (result.verdict === "incomplete") return { exitCode: EXIT.incomplete, differences: [] };
+  // With `--continue`, a limit may end the run after the expected violation.
+  if (result.limit !== null) return { exitCode: EXIT.incomplete, differences: [] };
   const differences = [
     ...result.properties.flatMap(({ name, kind, verdict }) => {
       if (verdict !== "unreached") return [];

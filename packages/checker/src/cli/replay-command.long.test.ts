@@ -82,3 +82,22 @@ test("a property that the mended code never tests is not said to break, nor to h
   expect(stdout).toMatch(/\nrecovers is not tested today, so it is not known to hold\.\n$/);
   expect(code).toBe(EXIT.expectation);
 });
+
+test("a run that now goes on beyond its trace, and still misses the goal, is not said to be mended", async () => {
+  const source = (end: number): string => `
+    import { model, spec, value } from "@quorate/checker";
+    const build = () => model({ x: value(0) }, {
+      actions: (action) => ({ count: action(({ x }) => (x < ${end} ? { x: x + 1 } : undefined)) }),
+      fairness: "weak",
+      deadlock: "allowed",
+      eventually: { done: ({ x }) => x === 5 },
+    });
+    export default spec({ about: "ends early", parameters: {}, build });`;
+  workplace.write("early.ts", source(3));
+  await workplace.check("run", "early.ts", "--trace", "early.json");
+  const codeWith = async (end: number): Promise<number | null> => {
+    workplace.write("early.ts", source(end));
+    return (await workplace.check("replay", "early.json")).code;
+  };
+  expect([await codeWith(4), await codeWith(5)]).toEqual([EXIT.expectation, EXIT.ok]);
+});

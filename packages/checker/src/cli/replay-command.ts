@@ -79,6 +79,11 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
       );
       return origin.kind === "deadlock" ? EXIT.deadlock : EXIT.safety;
     case "holds":
+      // A run that has ended may now go on, and still never meet the goal.
+      if (origin.kind === "eventually" || origin.kind === "leadsTo") {
+        console.report(`No fair run in the states of this trace breaks ${origin.property} of ${whose} today.`);
+        return await searchAgain(console, spec, parameters, origin, trace.length, options);
+      }
       console.report(console.colors.green(`${origin.property} of ${whose} holds at the end of this trace today.`));
       return EXIT.ok;
     case "diverged":
