@@ -146,6 +146,11 @@ export class Explorer implements Sink {
     return from.length === 0 ? null : this.#system.describeState(from);
   }
 
+  /** A hash of the waiting states and their order. */
+  get queueHash(): number {
+    return this.#frontier.hash();
+  }
+
   get queued(): number {
     return this.#frontier.size - this.#takenBack;
   }

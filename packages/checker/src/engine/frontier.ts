@@ -1,4 +1,5 @@
 import type { ChunkFiles } from "../disk/chunk-files.ts";
+import { scrambled } from "../values/hash.ts";
 import type { Notes } from "./notes.ts";
 import type { FingerprintedCursor } from "./system.ts";
 
@@ -140,6 +141,17 @@ export class Frontier {
       );
   }
 
+  /** A hash of the waiting states and their order. */
+  hash(): number {
+    let hash = 0;
+    for (const chunk of this.save()) {
+      eachHeader(chunk, (at) => {
+        if ((chunk[at] as number) >= 0) hash = scrambled(hash + (chunk[at + 1] as number));
+      });
+    }
+    return hash;
+  }
+
   /** Takes over so many waiting states. Their histories have to be looked up again. */
   load(chunks: readonly Int32Array[], size: number): void {
     this.#readAt = 0;
@@ -147,13 +159,7 @@ export class Frontier {
     this.#chunks = [...chunks, this.words];
     this.#words = chunks.reduce((sum, chunk) => sum + chunk.length, this.words.length);
     this.#wordsMax = Math.max(this.#wordsMax, this.#words);
-    for (const chunk of chunks) {
-      for (let at = 0; at < chunk.length && chunk[at] !== END_OF_CHUNK;) {
-        const length = chunk[at] as number;
-        chunk[at + HISTORIES_WORD] = 0;
-        at += HEADER_WORDS + (length < 0 ? TAKEN_OUT - length : length);
-      }
-    }
+    for (const chunk of chunks) eachHeader(chunk, (at) => (chunk[at + HISTORIES_WORD] = 0));
   }
 
   #extend(words: number): void {
@@ -170,5 +176,14 @@ export class Frontier {
     this.#wordsMax = Math.max(this.#wordsMax, this.#words);
     this.words = chunk;
     this.at = HEADER_WORDS;
+  }
+}
+
+/** Calls `visit` with the place of each state's header, also of states that were taken out. */
+function eachHeader(chunk: Int32Array, visit: (at: number) => void): void {
+  for (let at = 0; at < chunk.length && chunk[at] !== END_OF_CHUNK;) {
+    const length = chunk[at] as number;
+    visit(at);
+    at += HEADER_WORDS + (length < 0 ? TAKEN_OUT - length : length);
   }
 }

@@ -2,10 +2,11 @@
 
 import { parentPort } from "node:worker_threads";
 import { Linker } from "../mutants/linker.ts";
+import type { Progress } from "../run.ts";
 import { engineMakerOf, engineSupply } from "../workers/fresh-engine.ts";
 import { countsOf, doJob } from "./jobs.ts";
 import type { ThreadMessage, ThreadTask } from "./pool.ts";
-import { failureOf } from "../workers/thread.ts";
+import { failureOf, sendable } from "../workers/thread.ts";
 
 let enginesFor: ReturnType<typeof engineSupply> | null = null;
 
@@ -28,14 +29,9 @@ parentPort?.on("message", (task: ThreadTask) => {
 
 async function handle({ job, proved, edited }: Extract<ThreadTask, { type: "job" }>): Promise<void> {
   try {
-    post({
-      type: "done",
-      result: await doJob(job, (progress) => post({ type: "progress", progress }), enginesFor?.(countsOf(job)), {
-        linker,
-        proved,
-        edited,
-      }),
-    });
+    const onProgress = (progress: Progress): void => post({ type: "progress", progress });
+    const done = await doJob(job, onProgress, enginesFor?.(countsOf(job)), { linker, proved, edited });
+    post({ type: "done", result: { ...done, result: sendable(done.result) } });
   } catch (error) {
     post(failureOf(error));
   }

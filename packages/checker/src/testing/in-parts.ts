@@ -6,9 +6,12 @@ import { run } from "../run.ts";
 import type { RunLimits, RunResult } from "../run.ts";
 import { Coordinator } from "../workers/coordinator.ts";
 
-/** @param divideAt the number of waiting states at which the work is divided */
+/**
+ * @param subject or a function that gives that of each search
+ * @param divideAt the number of waiting states at which the work is divided
+ */
 export async function runInParts(
-  subject: Cluster | Model,
+  subject: Cluster | Model | ((part: number) => Cluster | Model),
   parts: number,
   divideAt: number,
   limits: RunLimits = {},
@@ -28,7 +31,8 @@ export async function runInParts(
       isCalled: () => isCalled,
       meet: coordinator.meet.bind(coordinator, part),
     };
-    coordinator.end(part, await run(subject, limits, undefined, undefined, share));
+    const own = typeof subject === "function" ? subject(part) : subject;
+    coordinator.end(part, await run(own, limits, undefined, undefined, share));
   });
   await Promise.all(searches);
   return coordinator.result();

@@ -10,14 +10,14 @@ const nothing = (): void => {};
 
 test("if one search runs out of time before the division, the other does not continue with half of the states", async () => {
   const coordinator = new Coordinator(2, {}, nothing, nothing);
-  const waiting = coordinator.meet(0, { type: "undivided", distinct: 3_000 });
+  const waiting = coordinator.meet(0, { type: "undivided", queueHash: 1 });
   coordinator.end(1, { ...(await run(countingCluster(), { statesMax: 1 })), limit: "time-limit" });
   expect(await waiting).toEqual({ type: "stop", limit: "time-limit" });
 });
 
 test("if a call takes too long for one search before the division, its result is that of all", async () => {
   const coordinator = new Coordinator(2, {}, nothing, nothing);
-  const waiting = coordinator.meet(0, { type: "undivided", distinct: 3_000 });
+  const waiting = coordinator.meet(0, { type: "undivided", queueHash: 1 });
   const stopped = await run(countingCluster(), { statesMax: 1 });
   const failed = { ...stopped, limit: null, verdict: "failed" } as const;
   coordinator.end(1, failed);

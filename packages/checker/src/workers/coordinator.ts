@@ -93,6 +93,8 @@ export class Coordinator {
     if (compared.length === 0) {
       // One has ended where the others went on: a call took too long there, and its part of the work would never be done.
       if (this.#results.size > 0) return { type: "stop", limit: "interrupted" };
+      const hashes = new Set(reports.flatMap((report) => (report.type === "undivided" ? [report.queueHash] : [])));
+      if (hashes.size > 1) return { type: "differ" };
       this.isDivided = true;
       return { type: "divide" };
     }

@@ -34,3 +34,19 @@ test("several searches reserve memory for the expected states when they are divi
   expect(await visitedBytes(Number.POSITIVE_INFINITY)).toBeLessThan(8 * 1_000);
   expect(await visitedBytes(1)).toBeGreaterThan(8 * 100_000);
 });
+
+test("searches that find the same states in another order don't divide them, since some would be lost", async () => {
+  const words = (part: number) =>
+    model(
+      { word: value<string>("") },
+      {
+        actions: (action) => ({
+          add: action({ letter: part === 0 ? ["a", "b"] : ["b", "a"] }, ({ word }, { letter }) => {
+            return word.length < 3 ? { word: word + letter } : undefined;
+          }),
+        }),
+        deadlock: "allowed",
+      },
+    );
+  await expect(runInParts(words, 2, 2)).rejects.toThrow("its threads find other states, or find them in another order");
+});

@@ -4,11 +4,16 @@ import type { DividedSet, Offer } from "../engine/divided-set.ts";
 import type { Explorer } from "../engine/explorer.ts";
 import type { LimitName } from "../engine/limits.ts";
 import type { FingerprintTables } from "../engine/visited-set.ts";
+import { SubjectError } from "../subject-error.ts";
+
+const DIFFERENT =
+  "its threads find other states, or find them in another order. Each thread loads the spec: remove what differs each " +
+  "time, such as Math.random() or the time, or run it without --workers";
 
 /** What a waiting search reports. All wait with the same type of report. */
 export type Report =
-  /** The work may be divided. Until then, all have found the same. */
-  | { readonly type: "undivided"; readonly distinct: number }
+  /** The work may be divided. Until then, all must have found the same: each takes its states by their places in the queue. */
+  | { readonly type: "undivided"; readonly queueHash: number }
   | {
       readonly type: "found";
       readonly offer: Offer;
@@ -28,6 +33,8 @@ export type Report =
 /** An order to a waiting search. */
 export type Order =
   | { readonly type: "divide" }
+  /** The searches have not found the same, so they can't divide the work. */
+  | { readonly type: "differ" }
   | { readonly type: "compare"; readonly offers: readonly Offer[] }
   | {
       readonly type: "go";
@@ -95,7 +102,8 @@ export class SharedSearch {
       explorer.resume(Number.POSITIVE_INFINITY);
       return;
     }
-    const order = await this.#share.meet({ type: "undivided", distinct: explorer.distinct });
+    const order = await this.#share.meet({ type: "undivided", queueHash: explorer.queueHash });
+    if (order.type === "differ") throw new SubjectError(DIFFERENT, false);
     if (order.type === "stop") {
       explorer.stop(order.limit);
       return;

@@ -4,6 +4,7 @@ import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import type { RunResult } from "../run-result.ts";
 
 /** An error in the form in which a thread sends it. */
 export type Failure =
@@ -33,6 +34,18 @@ export function moduleAt(path: `${string}.ts`, from: string): URL {
 export function failureOf(error: unknown): Failure {
   if (error instanceof UserError) return { type: "user-error", message: error.message, exitCode: error.exitCode };
   return { type: "error", message: error instanceof Error ? (error.stack ?? error.message) : String(error) };
+}
+
+/** A result in the form in which a thread sends it. A spec may throw what can't be copied, and the report needs only its stack. */
+export function sendable(result: RunResult): RunResult {
+  if (result.failure === null) return result;
+  const { error, trace } = result.failure;
+  const bare = ({ message, stack }: Error, cause?: Error): Error =>
+    Object.assign(new Error(message, { cause }), { stack });
+  return {
+    ...result,
+    failure: { error: bare(error, error.cause instanceof Error ? bare(error.cause) : undefined), trace },
+  };
 }
 
 export function errorOf(failure: Failure): Error {
