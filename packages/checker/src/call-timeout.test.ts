@@ -1,8 +1,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { model, value } from "./model/model.ts";
-import { returnsWithin, runUntilStopped } from "./call-timeout.ts";
+import { latenessOf, returnsWithin, runUntilStopped } from "./call-timeout.ts";
 import { run } from "./run.ts";
 
 const forever = (): never => {
@@ -20,6 +20,17 @@ test("a call that never returns is stopped; errors and results pass", () => {
       throw error;
     }),
   ).toThrow(error);
+});
+
+test("a call is not blamed alone if the process has hardly run", () => {
+  const usage = vi.spyOn(process, "cpuUsage");
+  onTestFinished(() => usage.mockRestore());
+  const latenessAfter = (microseconds: number): string | null => {
+    usage.mockReturnValue({ user: microseconds, system: 0 });
+    return latenessOf(20, forever, () => "f has not returned");
+  };
+  expect(latenessAfter(20_000)).toBe("f has not returned");
+  expect(latenessAfter(0)).toMatch(/^f has not returned; or the process was paused/);
 });
 
 test("long work ends at its time limit, or by itself", () => {

@@ -23,6 +23,25 @@ export function returnsWithin(milliseconds: number, work: () => void): boolean {
   return stopOf(work, { timeout: Math.max(1, Math.ceil(milliseconds)) }) === null;
 }
 
+/** A process that has used less than this share of a processor has waited, or was paused. */
+const IDLE_SHARE = 0.02;
+
+/**
+ * As `returnsWithin`, for an error message.
+ *
+ * @param blame names what was too slow
+ * @returns null if `work` returned by itself
+ */
+export function latenessOf(milliseconds: number, work: () => void, blame: () => string): string | null {
+  const before = process.cpuUsage();
+  if (returnsWithin(milliseconds, work)) return null;
+  const { user, system } = process.cpuUsage(before);
+  const hasWorked = (user + system) / 1000 >= IDLE_SHARE * milliseconds;
+  return hasWorked
+    ? blame()
+    : `${blame()}; or the process was paused so long, as by Ctrl-Z: then run the command again`;
+}
+
 /** The longest timeout that Node takes. */
 const TIMEOUT_MAX = 2 ** 31 - 1;
 

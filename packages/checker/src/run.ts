@@ -18,7 +18,7 @@ import type { Model } from "./model/model.ts";
 import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
 import type { CheckpointPlace } from "./checkpoint/checkpoints.ts";
 import { Reduction } from "./reductions/reduction.ts";
-import { CALL_MILLISECONDS_MAX, returnsWithin, runUntilStopped } from "./call-timeout.ts";
+import { CALL_MILLISECONDS_MAX, latenessOf, runUntilStopped } from "./call-timeout.ts";
 import { resultOf } from "./run-result.ts";
 import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
 import { pileIn } from "./report/pile.ts";
@@ -147,6 +147,7 @@ export async function run(
     if (explorer.isBetweenStates && disk?.isInUse !== true) withCheckpoint(() => checkpoints?.save(isLast));
   };
   let wasOnDisk = false;
+  let isLate = false;
   try {
     // A search that a checkpoint continues may have more states than fit into memory with those of the next level.
     if (explorer.depth > 0) withDisk(() => disk?.pass());
@@ -154,10 +155,9 @@ export async function run(
       // However little time it has, a search that is saved has to get further in each run.
       const timeLeftMin = checkpoints === null || explorer.isBetweenStates ? 0 : CALL_MILLISECONDS_MAX;
       const timeLeft = Math.max(timeLeftMin, end - performance.now() + GRACE_MILLISECONDS);
-      const hasReturned = returnsWithin(Math.min(CALL_MILLISECONDS_MAX, timeLeft), work);
-      if (!hasReturned && timeLeft >= CALL_MILLISECONDS_MAX) {
-        explorer.giveUp(lateness());
-      }
+      const late = latenessOf(Math.min(CALL_MILLISECONDS_MAX, timeLeft), work, slowPart);
+      isLate = late !== null && timeLeft >= CALL_MILLISECONDS_MAX;
+      if (late !== null && isLate) explorer.giveUp(late);
       await shared?.keepInStep();
       if (reduction !== null) explorer = reduction.follow(explorer);
       else if (share === undefined) {
@@ -204,7 +204,8 @@ export async function run(
     ...(checkpoints !== null && wasOnDisk ? { notSaved: "a search on the disk is not saved" } : {}),
     ...(found.limit === "disk" ? { notStored: disk?.failure ?? "" } : {}),
   };
-  if (result.limit === null) checkpoints?.remove();
+  // The process may only have been paused.
+  if (result.limit === null && !isLate) checkpoints?.remove();
   keepEngineWarm(subject.kind);
   return result;
 }
@@ -236,7 +237,7 @@ function withCheckpoint<T>(work: () => T): T {
 }
 
 /** Names the slow part: one call that has not returned, or the many calls that find a state's successors. */
-function lateness(): string {
+function slowPart(): string {
   const limit = `${CALL_MILLISECONDS_MAX / 1000} s`;
   // The timer and the call start at slightly different times.
   if (performance.now() - lastCall.at > CALL_MILLISECONDS_MAX - TURN_MILLISECONDS - SLICE_MILLISECONDS) {

@@ -4,7 +4,7 @@
  */
 
 import { setImmediate as yieldToEvents } from "node:timers/promises";
-import { CALL_MILLISECONDS_MAX, returnsWithin } from "../call-timeout.ts";
+import { CALL_MILLISECONDS_MAX, latenessOf } from "../call-timeout.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { strayTimeout } from "../cluster/timers.ts";
 import type { Part, System } from "../engine/system.ts";
@@ -92,10 +92,9 @@ export async function simulate(
     }
   };
   while (!isOver() && performance.now() < started + millisecondsMax && signal?.aborted !== true && !isHeapFull()) {
-    if (!returnsWithin(CALL_MILLISECONDS_MAX, work)) {
-      const error = new Error(`${lastCall.name} has not returned for ${CALL_MILLISECONDS_MAX / 1000} s`);
-      runs.fault = { type: "failed", error };
-    }
+    const blame = (): string => `${lastCall.name} has not returned for ${CALL_MILLISECONDS_MAX / 1000} s`;
+    const late = latenessOf(CALL_MILLISECONDS_MAX, work, blame);
+    if (late !== null) runs.fault = { type: "failed", error: new Error(late) };
     onProgress(progress());
     await yieldToEvents();
   }

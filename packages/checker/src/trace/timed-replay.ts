@@ -1,6 +1,6 @@
 /** A replay that ends even if a function of the spec does not return. */
 
-import { CALL_MILLISECONDS_MAX, returnsWithin } from "../call-timeout.ts";
+import { CALL_MILLISECONDS_MAX, latenessOf } from "../call-timeout.ts";
 import type { System } from "../engine/system.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { lastCall } from "../values/purity.ts";
@@ -22,8 +22,12 @@ export function replayInTime(
   const milliseconds = callMilliseconds + trace.length * STEP_MILLISECONDS;
   return replay(system, trace, origin, <T>(work: () => T): T => {
     const results: T[] = [];
-    if (returnsWithin(milliseconds, () => results.push(work()))) return results[0] as T;
-    const seconds = Math.round((performance.now() - lastCall.at) / 1000);
-    throw new UserError(EXIT.evaluation, `${origin.spec}: ${lastCall.name} has not returned for ${seconds} s.`);
+    const late = latenessOf(milliseconds, () => results.push(work()), blame);
+    if (late !== null) throw new UserError(EXIT.evaluation, `${origin.spec}: ${late}.`);
+    return results[0] as T;
   });
+}
+
+function blame(): string {
+  return `${lastCall.name} has not returned for ${Math.round((performance.now() - lastCall.at) / 1000)} s`;
 }
