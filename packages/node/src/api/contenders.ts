@@ -56,18 +56,26 @@ export class Contenders {
 
   /**
    * Waits until no key is older than `place`. Resolves with false if that has ended with its lease by then. Deletes it if the client
-   * does not wait so long, or the member stops.
+   * does not wait so long, or the member stops. But the oldest key is never deleted: a repeated call of the client has the same one,
+   * and may have got the lock.
    */
   async untilFirst(place: Place, client: UnaryContext): Promise<boolean> {
     const member = this.#member;
     let wake = (): void => undefined;
     client.onClosed(() => wake());
-    while (!client.isOver && !member.isStopping) {
+    for (let hasWaited = false; ; hasWaited = true) {
       const revision = revisionOf(member.backend.store());
       const maxCreateRevision = place.createRevision - 1;
       const before = this.#find({ ...FIRST, ...this.#keys, sortOrder: "descend", maxCreateRevision });
       if (before === null) {
-        return this.#find({ ...FIRST, key: place.key, rangeEnd: "" })?.createRevision === place.createRevision;
+        // This member may be catching up, and the lease may have ended long ago.
+        if (hasWaited) await member.backend.linearize();
+        return this.#isThere(place);
+      }
+      if (client.isOver || member.isStopping) {
+        await this.#leave(place, before);
+        if (this.#isThere(place)) continue;
+        return fail(member.isStopping ? MEMBER_FAULTS.stopped : { code: CODE.cancelled, message: "context canceled" });
       }
       const woken = new Promise<void>((resolve) => {
         wake = resolve;
@@ -77,8 +85,17 @@ export class Contenders {
       await woken;
       for (const end of ends) end();
     }
-    await changeIfThere(member, place, { type: "deleteRange", key: place.key, rangeEnd: "", prevKv: false });
-    return fail(member.isStopping ? MEMBER_FAULTS.stopped : { code: CODE.cancelled, message: "context canceled" });
+  }
+
+  /** Deletes the key if `before` is still there. */
+  async #leave(place: Place, before: Place): Promise<void> {
+    const deletion = { type: "deleteRange", key: place.key, rangeEnd: "", prevKv: false } as const;
+    const compare = [place, before].map(isStillThere);
+    await this.#member.propose({ type: "txn", compare, success: [deletion], failure: [] }, 0);
+  }
+
+  #isThere({ key, createRevision }: Place): boolean {
+    return this.#find({ ...FIRST, key, rangeEnd: "" })?.createRevision === createRevision;
   }
 
   /** Calls `onChange` once when this contender, or without one any, has changed after `revision`. Returns a function that stops this. */
@@ -111,16 +128,20 @@ export function putOf(key: Bytes, value: Bytes, lease: LeaseId): TxnOp["success"
   return { type: "put", key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false };
 }
 
+function isStillThere({ key, createRevision }: Place): TxnOp["compare"][number] {
+  return { key, rangeEnd: "", target: "create", result: "equal", revision: createRevision };
+}
+
 /** Carries out `op` if the key is still the same contender's. Resolves with whether it was. */
 export async function changeIfThere(
   member: ApiMember,
-  { key, createRevision }: Place,
+  place: Place,
   op: TxnOp["success"][number],
   requestBytes = 0,
 ): Promise<boolean> {
   // Otherwise a missing key would count as the contender's.
-  if (createRevision <= 0) return false;
-  const compare = [{ key, rangeEnd: "", target: "create", result: "equal", revision: createRevision }] as const;
+  if (place.createRevision <= 0) return false;
+  const compare = [isStillThere(place)];
   const { value } = await member.propose({ type: "txn", compare, success: [op], failure: [] }, requestBytes);
   return resultOf(value, "txn").succeeded;
 }

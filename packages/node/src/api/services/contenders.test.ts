@@ -1,7 +1,8 @@
 /** The services Lock and Election, through the JSON gateway. The expected answers are those of etcd 3.4.23. */
 
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { leaseOf } from "../../store/index.ts";
+import { del } from "../../store/testing/requests.ts";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
 import { ask, lines, open } from "../testing/web.ts";
@@ -63,6 +64,37 @@ test("a client that waits no longer loses its place", async () => {
     status: 504,
   });
   await expect.poll(async () => call("kv/range", { key: encoded("job/c") })).not.toHaveProperty("kvs");
+});
+
+test("a call that was given up does not delete the key with which a repeated call has got the lock", async () => {
+  await lock(10);
+  const [request, answered] = open(served.address, "/v3/lock/lock");
+  answered.catch(() => undefined);
+  request.end(JSON.stringify({ name, lease: 11 }));
+  await waiting(1);
+  const repeated = lock(11);
+  await waiting(2);
+  let arrive = (): void => undefined;
+  served.backend.gate = new Promise((resolve) => (arrive = resolve));
+  request.destroy();
+  await expect.poll(() => served.backend.waiting).toBe(1);
+  served.backend.apply([del("job/a")]);
+  expect(await repeated).toMatchObject({ status: 200, key: encoded("job/b") });
+  arrive();
+  await expect.poll(() => served.backend.waiting).toBe(0);
+  expect(leaseOf(served.backend.store(), "11")?.keys).toEqual(["job/b"]);
+});
+
+test("a member that catches up does not give the lock to a client whose lease has ended since", async () => {
+  await lock(10);
+  const second = lock(11);
+  await waiting(1);
+  vi.spyOn(served.backend, "linearize").mockImplementation(() => {
+    served.backend.apply([{ type: "leaseRevoke", id: "11" }]);
+    return Promise.resolve();
+  });
+  served.backend.apply([del("job/a")]);
+  expect(await second).toMatchObject({ error: "mutex: session is expired" });
 });
 
 test("a member that stops tells those who wait, and their places become free", async () => {
