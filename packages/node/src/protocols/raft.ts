@@ -104,7 +104,7 @@ export const raftRunnable: Runnable<Raft> = {
   refusal(request, reason) {
     switch (request) {
       case "changeMembership":
-        return { type: "membership", learnersFirst: reason === "quorumBehind" };
+        return { type: "membership", learnersFirst: reason === "quorumBehind" || reason === "learnerBehind" };
       case "transferLeadership":
         return reason === "targetIsLeader" ? null : { type: "transfer", isTargetWrong: reason === "targetNotVoter" };
       case "reportLoss":

@@ -3,14 +3,13 @@
 import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
 import { PeerError } from "../peers/index.ts";
-import type { ProtocolView } from "../protocols/index.ts";
 import type { MemberId, StoreCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
+import { ChangeQueue } from "./change-queue.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { answers } from "./member-words.ts";
 import type { ChangeAnswer, MembershipChange, Question } from "./member-words.ts";
-import { isInStep, SECOND_LOOK, verdictOn } from "./reconfiguration.ts";
-import { RemovalQueue } from "./removal-queue.ts";
+import { SECOND_LOOK, verdictOn } from "./reconfiguration.ts";
 import type { Replication } from "./replication-types.ts";
 
 type Options = Pick<MemberOptions, "peers" | "clock" | "electionMs" | "requestTimeoutMs" | "strictReconfiguration"> & {
@@ -21,11 +20,11 @@ type Options = Pick<MemberOptions, "peers" | "clock" | "electionMs" | "requestTi
 
 export class ChangeJudge {
   readonly #options: Options;
-  readonly #removals: RemovalQueue;
+  readonly #queue: ChangeQueue;
 
   constructor(options: Options) {
     this.#options = options;
-    this.#removals = new RemovalQueue(options);
+    this.#queue = new ChangeQueue(options);
   }
 
   /**
@@ -56,22 +55,19 @@ export class ChangeJudge {
     return await this.#look(change);
   }
 
-  onApplied(command: StoreCommand, isOk: boolean): void {
-    this.#removals.onApplied(command, isOk);
-  }
-
-  onTurn(view: ProtocolView): void {
-    this.#removals.onTurn(() => isInStep(view, this.#options.replication().committedMembers));
+  onApplied(command: StoreCommand): void {
+    this.#queue.onApplied(command);
   }
 
   /** Called for each new leader or term. */
   onLeadership(): void {
-    this.#removals.clear();
+    this.#queue.clear();
   }
 
   async #look(change: MembershipChange): Promise<ChangeAnswer> {
     const { self, replication, peers, strictReconfiguration } = this.#options;
     const verdict = (): ChangeAnswer => verdictOn(change, self, replication(), peers.status(), strictReconfiguration);
-    return change.type === "remove" ? await this.#removals.ask(change.id, verdict) : verdict();
+    // A learner that answers can't endanger the quorum.
+    return change.type === "promote" ? verdict() : await this.#queue.ask(change, verdict);
   }
 }

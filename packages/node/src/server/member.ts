@@ -363,7 +363,7 @@ export class Member implements Backend {
       ...events,
       onApplied: (index, command, isOk) => {
         events.onApplied(index, command);
-        this.#changes.onApplied(command, isOk);
+        this.#changes.onApplied(command);
         if (this.#isLeader()) this.#lessor.onApplied(command, this.term, isOk);
       },
       onApplyFailed: (index, command, error) => events.onApplyFailed?.(index, command, error),
@@ -380,7 +380,6 @@ export class Member implements Backend {
         this.#noticeLeader(view);
         this.#olderCopy.onTurn(view);
         this.#membership.onTurn(view);
-        this.#changes.onTurn(view);
         if (!hasNews) return;
         for (const listener of this.#appliedListeners) listener(this.store());
       },

@@ -48,7 +48,7 @@ export class Membership {
   /** This member's own commands in progress, and the earliest time of the next request for the configuration. */
   readonly #underWay = new Set<StoreCommand["type"]>();
   #notBefore = 0;
-  /** Since when the protocol refuses the list's configuration for lack of a quorum. */
+  /** Since when the protocol refuses the list's configuration since too few of its voters answer. */
   #behindSince: number | null = null;
   /** The state seen in the latest turn, if there was nothing to do. */
   #atRest: readonly unknown[] | null = null;
@@ -78,8 +78,9 @@ export class Membership {
   async remove(id: MemberId): Promise<MembershipResult> {
     if ((await this.#latest()).some((member) => member.id === id)) await this.#demand({ type: "remove", id });
     // A member that removes itself may never see the end of the change, and must still answer.
-    const isDone = (view: ProtocolView): boolean => this.#isLeaving || isInStep(view, this.#members());
-    return await this.#change({ type: "memberRemove", id }, null, id === this.#self ? isDone : undefined);
+    const isDone = (view: ProtocolView): boolean =>
+      (id === this.#self && this.#isLeaving) || (view.isSettled && !takesPart(id, view));
+    return await this.#change({ type: "memberRemove", id }, null, isDone);
   }
 
   update(id: MemberId, peerUrls: readonly string[]): Promise<MembershipResult> {
@@ -219,6 +220,8 @@ export class Membership {
   }
 
   async #demand(change: MembershipChange): Promise<void> {
+    // An allowed change that is never proposed would hold up the next one.
+    if (this.#options.replication().hasFixedMembers) throw new MemberError("fixedMembers");
     const answer = await this.#options.mayChange(change);
     if (answer.type === "notLeader") throw new MemberError("leaderChanged");
     if (answer.type === "no") throw new MemberError(answer.fault);
@@ -274,7 +277,7 @@ export class Membership {
     this.#options.replication().changeMembership(voters, learners);
   }
 
-  /** The protocol has refused the list's configuration, since it would have no quorum. So new voters become learners first. */
+  /** The protocol has refused the list's configuration, since too few of its voters answer. So new voters are learners first. */
   #teach(): void {
     const replication = this.#options.replication();
     const { view, committedMembers } = replication;

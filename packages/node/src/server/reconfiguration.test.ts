@@ -5,7 +5,8 @@ import type { NodeId } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
 import type { Member } from "../store/types.ts";
-import { answering, faultOf, isInStep, learningFirst, membershipOf } from "./reconfiguration.ts";
+import type { MembershipChange } from "./member-words.ts";
+import { answering, faultOf, isInStep, learningFirst, membershipOf, verdictOn } from "./reconfiguration.ts";
 
 const a = nodeId("a");
 const b = nodeId("b");
@@ -54,6 +55,12 @@ describe("if the protocol refuses the list's configuration because it would have
     expect(learningFirst(a, viewOf({ voters: [a] }), [], members)).toEqual({ voters: [a], learners: [b, c, d] });
   });
 
+  test("removals go on while a new voter does not answer", () => {
+    const [view, followers] = [viewOf({ learners: [d] }), [follower(b), follower(c), follower(d, false)]];
+    const members = [member("a"), member("b"), member("d")];
+    expect(learningFirst(a, view, followers, members)).toEqual({ voters: [a, b], learners: [d] });
+  });
+
   test("nothing changes if a quorum answers", () => {
     const members = [member("a"), member("b"), member("c"), member("d")];
     expect(learningFirst(a, viewOf(), [follower(b), follower(c)], members)).toBeNull();
@@ -98,5 +105,23 @@ describe("a leader's advice", () => {
     expect(faultOf({ type: "promote", id: "d" }, a, view, [...all, follower(d, true, 89)])).toBe("learnerNotReady");
     expect(faultOf({ type: "promote", id: "d" }, a, view, [...all, follower(d, false)])).toBe("learnerNotReady");
     expect(faultOf({ type: "promote", id: "d" }, a, view, all)).toBeNull();
+  });
+});
+
+describe("the verdict while the protocol's voters are a and b", () => {
+  const verdict = (change: MembershipChange, listed: string, isStrict = true): string => {
+    const committedMembers = listed.split(" ").map((id) => member(id));
+    const replication = { view: viewOf({ voters: [a, b] }), followers: () => [follower(b)], committedMembers };
+    return verdictOn(change, a, replication, [{ peer: b, isConnected: true }], isStrict).type;
+  };
+
+  test("counts the voters that only the list has yet", () => {
+    expect([verdict({ type: "addVoter" }, "a b"), verdict({ type: "addVoter" }, "a b c")]).toEqual(["yes", "no"]);
+    expect(verdict({ type: "remove", id: "b" }, "a b c")).toBe("no");
+  });
+
+  test("lets each of those go, and never the last voter of the list", () => {
+    expect(verdict({ type: "remove", id: "c" }, "a b c d e")).toBe("yes");
+    expect(verdict({ type: "remove", id: "a" }, "a", false)).toBe("no");
   });
 });

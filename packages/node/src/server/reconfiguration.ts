@@ -23,16 +23,20 @@ export function membershipOf(members: readonly Member[]): Membership {
 }
 
 /**
- * If new voters would leave the cluster without a quorum, they first follow the leader as learners, and get their votes later.
- * Null if a quorum answers: the leader then only has to wait for its answers, as after an election.
+ * If new voters would leave the cluster without a quorum, or don't answer as learners, they follow the leader without votes, and get
+ * these later. Removals need not wait for that. Null if enough answer: the leader then only has to wait, as after an election.
  */
 export function learningFirst(
   self: NodeId,
-  { voters }: ProtocolView,
+  view: ProtocolView,
   followers: readonly Follower[],
   members: readonly Member[],
 ): Membership | null {
-  if (isQuorumActive(membershipOf(members).voters, self, followers)) return null;
+  const listed = membershipOf(members).voters;
+  const isAway = (node: NodeId): boolean => view.learners.includes(node) && !isActive(node, self, followers);
+  if (isQuorumActive(listed, self, followers) && !listed.some(isAway)) return null;
+  const staying = view.voters.filter((node) => listed.includes(node));
+  const voters = isQuorumActive(staying, self, followers) ? staying : view.voters;
   return { voters, learners: members.map(({ id }) => nodeId(id)).filter((node) => !voters.includes(node)) };
 }
 
@@ -66,20 +70,25 @@ export function answering(followers: readonly Follower[], isConnected: (node: No
   return followers.map((follower) => ({ ...follower, isActive: follower.isActive && isConnected(follower.node) }));
 }
 
-/** The leader's judgement on an operator's change. If checks are not strict, the quorum may be lost, but not the last voter. */
+/**
+ * The leader's judgement on an operator's change, by the voters that the protocol will have. If checks are not strict, the quorum
+ * may be lost, but not the last voter.
+ */
 export function verdictOn(
   change: MembershipChange,
   self: NodeId,
-  replication: Pick<Replication, "view" | "followers">,
+  replication: Pick<Replication, "view" | "followers" | "committedMembers">,
   peers: readonly Pick<PeerStatus, "peer" | "isConnected">[],
   isStrict: boolean,
 ): ChangeAnswer {
   const followers = replication.followers();
   if (followers === null) return { type: "notLeader" };
-  const { view } = replication;
-  if (!isStrict && change.type !== "promote") {
-    return isLastVoter(change, view) ? { type: "no", fault: "unhealthyCluster" } : { type: "yes" };
-  }
+  const { view: present, committedMembers: members } = replication;
+  // It has no vote yet, so this only reverts its addition.
+  if (change.type === "remove" && !present.voters.includes(nodeId(change.id))) return { type: "yes" };
+  const view = members.length === 0 ? present : { ...present, voters: membershipOf(members).voters };
+  if (isLastVoter(change, present) || isLastVoter(change, view)) return { type: "no", fault: "unhealthyCluster" };
+  if (!isStrict && change.type !== "promote") return { type: "yes" };
   const connected = new Set(peers.flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
   const fault = faultOf(
     change,
@@ -122,8 +131,9 @@ export function faultOf(
 
 /** Whether a majority of these voters answer, as far as the leader `self` knows. Null stands for a new voter. */
 function isQuorumActive(voters: readonly (NodeId | null)[], self: NodeId, followers: readonly Follower[]): boolean {
-  const active = voters.filter(
-    (node) => node === self || followers.some((follower) => follower.node === node && follower.isActive),
-  );
-  return active.length > voters.length / 2;
+  return voters.filter((node) => isActive(node, self, followers)).length > voters.length / 2;
+}
+
+function isActive(node: NodeId | null, self: NodeId, followers: readonly Follower[]): boolean {
+  return node === self || followers.some((follower) => follower.node === node && follower.isActive);
 }

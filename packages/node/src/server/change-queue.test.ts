@@ -1,18 +1,20 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
-import { RemovalQueue } from "./removal-queue.ts";
+import { ChangeQueue } from "./change-queue.ts";
 import type { ChangeAnswer } from "./member-words.ts";
 
 const yes: ChangeAnswer = { type: "yes" };
 const no: ChangeAnswer = { type: "no", fault: "unhealthyCluster" };
 
 let clock: FakeClock;
-let queue: RemovalQueue;
+let queue: ChangeQueue;
 let told: unknown[];
 
 /** Requests the removal of `id`, and records the answer. */
 async function remove(id: string, answer = yes): Promise<void> {
-  void queue.ask(id, () => answer).then((said) => told.push([id, said.type === "no" ? said.fault : said.type]));
+  void queue
+    .ask({ type: "remove", id }, () => answer)
+    .then((said) => told.push([id, said.type === "no" ? said.fault : said.type]));
   await settled();
 }
 
@@ -22,22 +24,19 @@ function settled(): Promise<void> {
 
 beforeEach(() => {
   clock = new FakeClock();
-  queue = new RemovalQueue({ clock, requestTimeoutMs: 1_000 });
+  queue = new ChangeQueue({ clock, requestTimeoutMs: 1_000 });
   told = [];
 });
 
 describe("a second removal", () => {
-  test("is judged once the first is in the list and in the configuration", async () => {
+  test("is judged once the first is in the list", async () => {
     await remove("a");
     await remove("b", no);
     expect(told).toEqual([["a", "yes"]]);
-    queue.onTurn(() => true);
-    queue.onApplied({ type: "memberRemove", id: "c" }, true);
-    queue.onApplied({ type: "memberRemove", id: "a" }, true);
-    queue.onTurn(() => false);
+    queue.onApplied({ type: "memberRemove", id: "c" });
     await settled();
     expect(told).toHaveLength(1);
-    queue.onTurn(() => true);
+    queue.onApplied({ type: "memberRemove", id: "a" });
     await settled();
     expect(told).toEqual([
       ["a", "yes"],
@@ -60,7 +59,7 @@ describe("a second removal", () => {
   });
 
   test.each<[string, () => void]>([
-    ["the store has refused the first", () => queue.onApplied({ type: "memberRemove", id: "a" }, false)],
+    ["the first is applied", () => queue.onApplied({ type: "memberRemove", id: "a" })],
     ["the leader has lost its place", () => queue.clear()],
   ])("need not wait if %s", async (_, end) => {
     await remove("a");
@@ -75,13 +74,20 @@ describe("a second removal", () => {
   });
 });
 
-test("a removal that is never proposed expires, an applied one does not", async () => {
+test("a removal that is never proposed expires", async () => {
   await remove("a");
   clock.advance(1_000);
   await remove("b");
   expect(told.at(-1)).toEqual(["b", "yes"]);
-  queue.onApplied({ type: "memberRemove", id: "b" }, true);
-  clock.advance(5_000);
-  await remove("c");
-  expect(told.at(-1)).toEqual(["b", "yes"]);
+});
+
+test("a change waits for the addition of a voter, and not of a learner", async () => {
+  const member = { id: "d", name: "", peerUrls: [], clientUrls: [] };
+  await queue.ask({ type: "addVoter" }, () => yes);
+  queue.onApplied({ type: "memberAdd", member: { ...member, isLearner: true } });
+  await remove("a");
+  expect(told).toEqual([]);
+  queue.onApplied({ type: "memberAdd", member: { ...member, isLearner: false } });
+  await settled();
+  expect(told).toEqual([["a", "yes"]]);
 });
