@@ -1,6 +1,6 @@
 /** The errors for files that are damaged, empty or not recordings, and files that are named in several ways. */
 
-import { readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { checkRecordings, nodeFiles, RecordingError } from "@quorate/checker/recording";
 import type { RecordingResult, RecordingSpec } from "@quorate/checker/recording";
@@ -113,4 +113,14 @@ test("a file counts once, whatever its path looks like", () => {
   expect(nodeFiles(words)).toMatchObject([{ files: [{ path: first }, { header: { life: 2 } }] }]);
   writeFileSync(`${first}.1`, "");
   expect(nodeFiles([first])).toMatchObject([{ hasLostLife: true }]);
+});
+
+test.each<readonly [string, (part: string) => void]>([
+  ["is a folder", (part) => mkdirSync(part)],
+  ["is a link to a file that does not exist", (part) => symlinkSync("nowhere", part)],
+  ["can't be opened", (part) => symlinkSync(part, part)],
+])("a part that %s is named", async (fault, make) => {
+  const file = cluster.file(n1);
+  make(`${file}.1`);
+  expect(await refusal([file])).toContain(`${file}.1 is named like a part of ${file}, but ${fault}`);
 });

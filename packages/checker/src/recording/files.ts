@@ -95,10 +95,44 @@ function withParts(word: string): readonly string[] {
     throw new RecordingError(`${word} is a folder. Name the recordings in it, as with ${join(word, "*.ndjson")}.`);
   }
   const name = basename(word);
-  const parts = readdirSync(dirname(word)).filter((entry) => {
-    return entry.startsWith(`${name}.`) && /^[1-9]\d*$/.test(entry.slice(name.length + 1));
-  });
-  return [word, ...parts.map((part) => join(dirname(word), part))];
+  const parts = entriesBeside(word)
+    .filter((entry) => entry.startsWith(`${name}.`) && /^[1-9]\d*$/.test(entry.slice(name.length + 1)))
+    .map((entry) => join(dirname(word), entry));
+  const own = whyUnreadable(word);
+  if (own !== null) throw new RecordingError(`${word} ${own}. Name a file that can be read.`);
+  for (const part of parts) {
+    const fault = whyUnreadable(part);
+    if (fault === null) continue;
+    throw new RecordingError(`${part} is named like a part of ${word}, but ${fault}. Restore it, or move it away.`);
+  }
+  return [word, ...parts];
+}
+
+function entriesBeside(file: string): readonly string[] {
+  try {
+    return readdirSync(dirname(file));
+  } catch (error) {
+    const why = `The folder of ${file} can't be searched for its parts: ${reasonOf(error)}`;
+    throw new RecordingError(`${why}. Copy the recordings to a folder that can be read.`);
+  }
+}
+
+/** Null if an entry of a folder can be read as a recording, which takes several passes. */
+function whyUnreadable(path: string): string | null {
+  try {
+    const found = statSync(path, { throwIfNoEntry: false });
+    if (found === undefined) return "is a link to a file that does not exist";
+    if (found.isDirectory()) return "is a folder";
+    if (found.isFIFO()) return "is a pipe, which can be read only once";
+    closeSync(openSync(path, "r"));
+    return null;
+  } catch (error) {
+    return `can't be opened: ${reasonOf(error)}`;
+  }
+}
+
+function reasonOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
 }
 
 /** Each file once, under the first of its names. */
