@@ -10,7 +10,7 @@ import { nodes, RecordedCluster } from "./cluster.ts";
 import { edit, editStep } from "./edit.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
-const [n1, n2] = nodes;
+const [n1, n2, n3] = nodes;
 
 type Ended = { readonly stdout: string; readonly stderr: string; readonly code: number | null };
 
@@ -102,4 +102,33 @@ test("2 if the recordings of a node are missing, 64 and 150 if there is nothing 
   expect(wrong.stderr).toMatch(/diary line 1 is not a record of a recording/);
   expect(nobody.stderr).toMatch(/No recording\.ts below .* is for the protocol raft; there is none\./);
   expect(nobody.code).toBe(150);
+});
+
+/** A copy of the first lines of a node's recording, as if it had been killed then. */
+function beginning(node: (typeof nodes)[number], lines: number): string {
+  const file = join(made(0).folder, `${node}-${lines}-lines`);
+  writeFileSync(file, `${readFileSync(made(0).file(node), "utf8").split("\n").slice(0, lines).join("\n")}\n`);
+  return file;
+}
+
+test("2 if messages come from a node without a life, or if none is in its sender's recording", async () => {
+  const [header, start] = await Promise.all([
+    checkRecording(made(0).file(n1), made(0).file(n2), beginning(n3, 1)),
+    checkRecording(made(0).file(n1), beginning(n2, 2), beginning(n3, 2)),
+  ]);
+  expect(header.stdout).toMatch(/those of other nodes are missing or empty\.\n$/);
+  expect(start.stdout).toContain("no message between these nodes is in its sender's recording");
+  expect([header.code, start.code]).toEqual([2, 2]);
+});
+
+test("the last sentence claims only what was checked", async () => {
+  const [torn, stopped] = await Promise.all([
+    checkRecording(made(0).file(n1), made(0).file(n2), beginning(n3, 2)),
+    checkRecording(beginning(n1, 2)),
+  ]);
+  expect(torn.stdout).toMatch(
+    /All steps match core, \d+ of \d+ messages were sent, and \d+ of \d+ properties hold\. The rest could not be checked\.\n$/,
+  );
+  expect(stopped.stdout).toMatch(/There are no errors, but no node has taken a step\.\n$/);
+  expect([torn.code, stopped.code]).toEqual([0, 0]);
 });

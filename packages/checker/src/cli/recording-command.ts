@@ -93,6 +93,10 @@ function exitCodeOf({ verdict, deviation }: RecordingResult): ExitCode {
   }
 }
 
+const NODES_MISSING = "There are no errors in these recordings; those of other nodes are missing or empty.";
+const NO_MESSAGE_FOUND =
+  "Incomplete: no message between these nodes is in its sender's recording. Name all files of one run.";
+
 function report(console: Console, protocol: string, result: RecordingResult): void {
   const { colors } = console;
   const { deviation, nodes, notes, properties } = result;
@@ -112,10 +116,11 @@ function report(console: Console, protocol: string, result: RecordingResult): vo
   console.report(`  held: ${properties.join(", ")}`);
   switch (result.verdict) {
     case "holds":
-      console.report(colors.green("  All steps match core, all messages were sent, and all properties hold."));
+      if (steps === 0) console.report(colors.yellow("  There are no errors, but no node has taken a step."));
+      else console.report(colors.green(`  ${successText(result)}`));
       break;
     case "incomplete":
-      console.report(colors.yellow("  There are no errors in these recordings; those of other nodes are missing."));
+      console.report(colors.yellow(`  ${notes.fromUnknown > 0 ? NODES_MISSING : NO_MESSAGE_FOUND}`));
       break;
     case "interrupted":
       console.report(colors.yellow("  Stopped; no errors so far."));
@@ -123,6 +128,17 @@ function report(console: Console, protocol: string, result: RecordingResult): vo
     case "violated":
       break;
   }
+}
+
+/** The last sentence if there is no error. It claims only what was checked. */
+function successText({ notes, properties, skipped }: RecordingResult): string {
+  const share = (checked: number, unchecked: number): string =>
+    unchecked === 0 ? "all" : `${count(checked)} of ${count(checked + unchecked)}`;
+  const excused = notes.sentAfterTear + notes.sentBefore;
+  const messages =
+    notes.messages === 0 ? "no message arrived" : `${share(notes.messages - excused, excused)} messages were sent`;
+  const rest = excused + skipped.length === 0 ? "" : " The rest could not be checked.";
+  return `All steps match core, ${messages}, and ${share(properties.length, skipped.length)} properties hold.${rest}`;
 }
 
 /** Counts what could not be checked. */

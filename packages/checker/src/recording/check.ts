@@ -15,7 +15,10 @@ import type { Monitor, RecordedEvent, RecordingSpec } from "./recording-spec.ts"
 export type RecordingProgress = { readonly steps: number; readonly messages: number; readonly seconds: number };
 
 export type RecordingResult = {
-  /** Incomplete: there is no error, but messages came from nodes whose recordings were not given. */
+  /**
+   * Incomplete: there is no error, but messages came from nodes without a recorded life, or no message between nodes is in its
+   * sender's recording.
+   */
   readonly verdict: "holds" | "violated" | "incomplete" | "interrupted";
   readonly deviation: Deviation | null;
   /** The names of the checked properties. */
@@ -67,8 +70,8 @@ export async function checkRecordings(
   if (!hasMore && merge.nodes.every(({ notes }) => notes.lives === 0)) {
     throw new RecordingError("There is nothing to check: the recordings end before any node has started.");
   }
-  const hasUnknown = merge.notes.fromUnknown > 0;
-  const sound = hasMore ? "interrupted" : hasUnknown ? "incomplete" : "holds";
+  const isIncomplete = merge.notes.fromUnknown > 0 || merge.isUnrelated;
+  const sound = hasMore ? "interrupted" : isIncomplete ? "incomplete" : "holds";
   return {
     verdict: deviation === null ? sound : "violated",
     deviation,

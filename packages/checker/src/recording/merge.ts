@@ -22,7 +22,7 @@ const TURN = 256;
 
 export type MergeNotes = {
   messages: number;
-  /** Messages from nodes whose recordings were not given. */
+  /** Messages from nodes whose recordings were not given, or contain no life. */
   fromUnknown: number;
   /** Messages that are missing in the sender's recording, which ends before the node stopped. */
   sentAfterTear: number;
@@ -34,6 +34,7 @@ export class Merge {
   readonly nodes: readonly NodeRun[];
   readonly notes: MergeNotes = { messages: 0, fromUnknown: 0, sentAfterTear: 0, sentBefore: 0 };
   readonly #files: readonly NodeFiles[];
+  /** The nodes that have a life in their recordings. */
   readonly #byName: ReadonlyMap<NodeId, NodeRun>;
   readonly #digester: Digester;
   readonly #hasher = new Hasher();
@@ -45,12 +46,16 @@ export class Merge {
   #excused: NodeRun | null = null;
   readonly #torn: ReadonlySet<NodeId>;
   readonly #isWhole: boolean;
+  /** Whether some message came from another node, and whether one of these is in its sender's recording. */
+  #hasReceived = false;
+  #hasMatched = false;
 
   constructor(files: readonly NodeFiles[], protocol: Protocol<Signature>) {
     this.#files = files;
     this.#digester = digester(sha256);
     this.nodes = files.map((of) => new NodeRun(of, protocol, this.#digester));
-    this.#byName = new Map(this.nodes.map((run) => [run.node, run]));
+    const living = new Set(files.filter(hasLife).map(({ node }) => node));
+    this.#byName = new Map(this.nodes.filter(({ node }) => living.has(node)).map((run) => [run.node, run]));
     this.#torn = new Set(files.filter(isTorn).map(({ node }) => node));
     this.#isWhole = this.#torn.size === 0 && files.every(beginsNew);
   }
@@ -58,6 +63,11 @@ export class Merge {
   /** Whether the recordings contain every life from its start to its end. */
   get isComplete(): boolean {
     return this.#isWhole && this.notes.fromUnknown === 0;
+  }
+
+  /** Whether nodes received messages from each other, and none is in its sender's recording: these may be of different runs. */
+  get isUnrelated(): boolean {
+    return this.#hasReceived && !this.#hasMatched;
   }
 
   /**
@@ -104,12 +114,17 @@ export class Merge {
     const { receives } = run;
     if (receives === null) return false;
     const { from, message } = receives;
+    const isFromOther = from !== run.node;
+    this.#hasReceived ||= isFromOther;
     if (!this.#byName.has(from)) {
       this.notes.fromUnknown += 1;
       return false;
     }
     const digest = this.#digester.digest(message);
-    if (this.#has(this.#sent, from, run.node, digest)) return false;
+    if (this.#has(this.#sent, from, run.node, digest)) {
+      this.#hasMatched ||= isFromOther;
+      return false;
+    }
     const isExcused = this.#excused === run;
     if (!isExcused && (this.#everSent === null || this.#has(this.#everSent, from, run.node, digest))) return true;
     this.#excused = null;
@@ -196,6 +211,14 @@ function isTorn({ files, hasLostLife }: NodeFiles): boolean {
     const next = files[at + 1]?.header;
     return next?.life !== header.life && !isClosed(path);
   });
+}
+
+/** Whether the recordings contain anything that the node did. */
+function hasLife({ files }: NodeFiles): boolean {
+  for (const { path } of files) {
+    for (const { record } of recordsOf(path)) if (record.type !== "header" && record.type !== "end") return true;
+  }
+  return false;
 }
 
 /** Whether the recordings begin with the node's first life, on an empty disk. */
