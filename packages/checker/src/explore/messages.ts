@@ -131,6 +131,8 @@ export interface SearchView {
   readonly findings: readonly Finding[];
   /** Why it ended before all states were seen; otherwise empty. */
   readonly limit: string;
+  /** Whether a constraint kept states from being explored. */
+  readonly isConstrained: boolean;
   /** The error that ended it, with the path to it. */
   readonly failure: { readonly text: string; readonly steps: readonly string[] } | null;
 }

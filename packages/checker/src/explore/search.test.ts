@@ -125,3 +125,28 @@ test("a finding says what its verdict means for its kind of property", async () 
   });
   expect((await texts(true))["quiescent"]).toContain("no state is quiescent");
 });
+
+test("a search that a constraint cuts says so", async () => {
+  const cut = spec({
+    about: "A counter that is explored up to 3.",
+    build: () =>
+      model(
+        { n: value<number>(0) },
+        {
+          actions: (action) => ({ add: action(({ n }) => ({ n: n + 1 })) }),
+          constraint: ({ n }) => n < 3,
+          always: { isSmall: ({ n }) => n < 9 },
+          sometimes: { isLarge: ({ n }) => n === 9 },
+        },
+      ),
+  });
+  const views: SearchView[] = [];
+  const limits = { statesMax: 100, millisecondsMax: Infinity };
+  await search({ title: "cut", spec: cut, parameters: {} }, limits, (view) => views.push(view));
+  expect(views.at(-1)?.isConstrained).toBe(true);
+  expect(views.at(-1)?.findings.map(({ text }) => text)).toEqual([
+    "Holds in all states within the constraint.",
+    "No state is a deadlock within the constraint.",
+    expect.stringMatching(/\. The search stayed within the constraint\.$/),
+  ]);
+});

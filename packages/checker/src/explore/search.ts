@@ -23,6 +23,7 @@ export const NOT_SEARCHED: SearchView = {
   depth: 0,
   findings: [],
   limit: "",
+  isConstrained: false,
   failure: null,
 };
 
@@ -55,13 +56,14 @@ export async function search(
 }
 
 function viewOf(walk: Walk, result: RunResult, isRunning: boolean): SearchView {
-  const { distinct, depth, failure, properties } = result;
+  const { distinct, depth, failure, properties, isConstrained } = result;
   return {
     isRunning,
     distinct,
     depth,
-    findings: properties.map((property) => findingOf(walk, property, isRunning)),
+    findings: properties.map((property) => findingOf(walk, property, isRunning, isConstrained)),
     limit: isRunning ? "" : endOf(result),
+    isConstrained,
     failure: failure === null ? null : { text: failure.error.message, steps: walk.stepsOf(failure.trace) },
   };
 }
@@ -72,7 +74,7 @@ function endOf({ limit, queued }: RunResult): string {
   return queued > 0 ? "then every property had its verdict" : "";
 }
 
-function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean): Finding {
+function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean, isConstrained: boolean): Finding {
   const { kind, isOfNode, name, verdict, trace } = property;
   const steps = trace === null ? null : walk.stepsOf(trace);
   return {
@@ -80,26 +82,26 @@ function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean): Fi
     ...(isOfNode === undefined ? {} : { isOfNode }),
     name,
     verdict,
-    text: textOf(property, isRunning),
+    text: textOf(property, isRunning, isConstrained),
     steps,
   };
 }
 
 /** The meaning of the verdict `holds`. */
 const HOLDS: { readonly [kind in PropertyKind]: string } = {
-  always: "Holds in all states.",
-  step: "Holds for all steps.",
-  sometimes: "Holds in some state.",
-  quiescent: "Holds in all quiescent states.",
-  refines: "The abstract model allows all initial states and all steps.",
-  eventually: "Holds in some state of each run.",
-  leadsTo: "In each run, its goal follows its condition.",
-  alwaysPossible: "Can be reached from every state.",
-  valency: "Holds: the protocol can stay undecided for ever.",
-  deadlock: "No state is a deadlock.",
+  always: "Holds in all states",
+  step: "Holds for all steps",
+  sometimes: "Holds in some state",
+  quiescent: "Holds in all quiescent states",
+  refines: "The abstract model allows all initial states and all steps",
+  eventually: "Holds in some state of each run",
+  leadsTo: "In each run, its goal follows its condition",
+  alwaysPossible: "Can be reached from every state",
+  valency: "Holds: the protocol can stay undecided for ever",
+  deadlock: "No state is a deadlock",
 };
 
-function textOf(property: PropertyResult, isRunning: boolean): string {
+function textOf(property: PropertyResult, isRunning: boolean, isConstrained: boolean): string {
   const { name, kind, verdict, trace, isBounded } = property;
   switch (verdict) {
     case "violated":
@@ -107,9 +109,10 @@ function textOf(property: PropertyResult, isRunning: boolean): string {
     case "reached":
       return `Holds in state ${trace?.length ?? 0} of the shortest path to such a state.`;
     case "holds":
-      return isBounded === true ? "Holds in all runs that the model's bounds allow to go on." : HOLDS[kind];
+      if (isBounded === true) return "Holds in all runs that the model's bounds allow to go on.";
+      return `${HOLDS[kind]}${isConstrained ? " within the constraint" : ""}.`;
     case "unreached":
-      return unreachedText(name, kind);
+      return `${unreachedText(name, kind)}${isConstrained ? " The search stayed within the constraint." : ""}`;
     case "unknown":
       return isRunning ? "Not known yet." : "Not known: the search ended before it had seen all states.";
   }
