@@ -9,11 +9,15 @@ import type { Place, PlaceRequest, SearchView, Status } from "./messages.ts";
 import { NOT_SEARCHED } from "./search.ts";
 import type { SearchMessage } from "./search-thread.ts";
 import { sourcesOf } from "./sources.ts";
+import type { Sources } from "./sources.ts";
 import { Walker } from "./walker.ts";
 import type { Work } from "./work.ts";
 
 /** An editor may write several files at once, or one in several steps. */
 const SETTLED_MS = 150;
+
+/** How often a missing import is looked for. It can't be watched: it may appear under several names, or as a package. */
+const MISSING_MS = 1_000;
 
 export class Session {
   readonly #work: Work;
@@ -23,6 +27,7 @@ export class Session {
   #searcher: Worker | null = null;
   #status: Status;
   #timer: NodeJS.Timeout | undefined;
+  #missingTimer: NodeJS.Timeout | undefined;
   #loading: Promise<void> = Promise.resolve();
   #isClosed = false;
 
@@ -38,7 +43,7 @@ export class Session {
     const session = new Session(work, await Walker.start(work));
     session.#search();
     session.#watcher.on("all", (_event, file) => session.#noteChange(file));
-    session.#watcher.add([...(await sourcesOf(work.files))]);
+    await session.#watchSources();
     return session;
   }
 
@@ -62,6 +67,7 @@ export class Session {
     clearTimeout(this.#timer);
     await this.#watcher.close();
     await this.#loading;
+    clearTimeout(this.#missingTimer);
     await Promise.all([this.#walker.stop(), this.#searcher?.terminate()]);
   }
 
@@ -80,6 +86,9 @@ export class Session {
   /** Replaces both threads. If the changed code can't be loaded, the old ones stay. */
   async #reload(changed: string): Promise<void> {
     if (this.#isClosed) return;
+    clearTimeout(this.#missingTimer);
+    // The new code may import other files. They are watched first, so that no change during the loading is missed.
+    const sources = await this.#watchSources();
     try {
       const before = this.#walker;
       this.#walker = await Walker.start(this.#work);
@@ -87,11 +96,34 @@ export class Session {
       const { title, about } = this.#walker;
       this.#update({ title, about, changed, fault: "", version: this.#status.version + 1, search: NOT_SEARCHED });
       this.#search();
+      if (!sources.isComplete) await this.#watchSources();
     } catch (error) {
       this.#update({ changed, fault: error instanceof Error ? error.message : String(error) });
+      if (!sources.isComplete) this.#awaitMissing(sources);
     }
-    // The new code may import other files.
-    this.#watcher.add([...(await sourcesOf(this.#work.files))]);
+  }
+
+  /** Watches the spec's files, without installed packages. */
+  async #watchSources(): Promise<Sources> {
+    const sources = await sourcesOf(this.#work.files);
+    // Adding files would open a closed watcher again.
+    if (!this.#isClosed) this.#watcher.add([...sources.files].filter((file) => !/node_modules[/\\]/.test(file)));
+    return sources;
+  }
+
+  /** Loads the code again as soon as its imports lead to a new file. */
+  #awaitMissing(known: Sources): void {
+    const look = async (): Promise<void> => {
+      if (this.#isClosed || this.#status.fault === "") return;
+      const { files } = await sourcesOf(this.#work.files);
+      const found = [...files].find((file) => !known.files.has(file));
+      if (found === undefined) this.#awaitMissing(known);
+      else await this.#reload(relative(".", found));
+    };
+    clearTimeout(this.#missingTimer);
+    this.#missingTimer = setTimeout(() => {
+      this.#loading = this.#loading.then(look);
+    }, MISSING_MS);
   }
 
   /** Starts the search, in place of one that still runs. */

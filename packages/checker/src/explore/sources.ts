@@ -1,28 +1,35 @@
-import { resolve } from "node:path";
+import type { Plugin } from "esbuild";
 import { esbuild } from "../esbuild.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
+import { FINDING } from "../mutants/compile.ts";
 
-/**
- * The files that a spec consists of, without installed packages. In a clone these include the protocols and the checker.
- *
- * If they can't all be read, because an import leads nowhere or one has a syntax error, only the spec's own files are returned.
- */
-export async function sourcesOf({ specFile, manifestFile }: SpecFiles): Promise<readonly string[]> {
-  const own = [specFile, manifestFile];
+export interface Sources {
+  /** The files that could be found, with those of installed packages. In a clone these include the protocols and the checker. */
+  readonly files: ReadonlySet<string>;
+  /** False if an import leads nowhere, or a file has a syntax error. */
+  readonly isComplete: boolean;
+}
+
+/** The files that a spec consists of. */
+export async function sourcesOf({ specFile, manifestFile }: SpecFiles): Promise<Sources> {
+  const files = new Set([specFile, manifestFile]);
+  // A build that fails has no list of its inputs.
+  const noting: Plugin = {
+    name: "sources",
+    setup: (bundler) => bundler.onLoad({ filter: /./, namespace: "file" }, ({ path }) => void files.add(path)),
+  };
   try {
-    const { metafile } = await esbuild().build({
+    await esbuild().build({
+      ...FINDING,
       entryPoints: [specFile],
       bundle: true,
-      write: false,
-      metafile: true,
       format: "esm",
-      platform: "node",
       loader: { ".node": "empty" },
-      logLevel: "silent",
+      plugins: [noting],
     });
-    const read = Object.keys(metafile.inputs).filter((file) => !file.includes("node_modules/"));
-    return [...new Set([...own, ...read.map((file) => resolve(file))])];
+    return { files, isComplete: true };
   } catch {
-    return own;
+    // Loading the spec reports the reason.
+    return { files, isComplete: false };
   }
 }

@@ -1,0 +1,31 @@
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { Workplace } from "../testing/workplace.ts";
+import { Session } from "./session.ts";
+
+const counter = (head: string): string => `
+  import { model, spec, value } from "@quorate/checker";
+  ${head}
+  export default spec({ about, build: () => model({ n: value(0) }, { actions: (action) => ({ stay: action(() => ({})) }) }) });`;
+
+test("an import is loaded once it exists, and again once its syntax error is gone", async () => {
+  const workplace = new Workplace();
+  workplace.write("mine.ts", counter(`const about = "first";`));
+  const specFile = join(workplace.folder, "mine.ts");
+  const files = { name: "mine", specFile, manifestFile: `${specFile}.json`, mutantsFile: `${specFile}.none` };
+  const limits = { statesMax: 10, millisecondsMax: Infinity };
+  const session = await Session.start({ files, model: null, assignments: [], limits, command: "" });
+  onTestFinished(async () => {
+    await session.close();
+    workplace.remove();
+  });
+  await expect.poll(() => session.status.search.isRunning).toBe(false);
+
+  workplace.write("mine.ts", counter(`import { about } from "./new/folder/about.ts";`));
+  await expect.poll(() => session.status.fault).toContain("Cannot find module");
+  workplace.write("new/folder/about.ts", "export const about = ;");
+  await expect.poll(() => session.status.changed).toMatch(/about\.ts$/);
+  expect(session.status.fault).not.toBe("");
+  workplace.write("new/folder/about.ts", `export const about = "second";`);
+  await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "" });
+});
