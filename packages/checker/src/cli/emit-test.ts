@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import { quoted } from "../report/command-line.ts";
 import type { Console } from "../report/console.ts";
 import type { TraceOrigin } from "../trace/itf.ts";
 import { testText } from "../trace/test-text.ts";
@@ -33,7 +34,7 @@ export function emitTest(
   if (fault !== null) throw new UserError(EXIT.system, `The test can't be written: ${fault}.`);
   const isFound = /\.(test|spec)\.[cm]?[jt]sx?$/.test(test);
   const how = isFound
-    ? `Run it with: npx vitest run ${test}`
+    ? `Run it with: npx vitest run ${quoted(test)}`
     : "By default, vitest only runs files with names such as my.test.ts.";
   console.report(`Written: ${test}. ${how}`);
   return EXIT.ok;

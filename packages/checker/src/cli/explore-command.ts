@@ -8,9 +8,9 @@ import type { ExitCode } from "../exit.ts";
 import { bundleAssets } from "../explore/assets.ts";
 import { serve } from "../explore/server.ts";
 import { Session } from "../explore/session.ts";
+import { commandLine } from "../report/command-line.ts";
 import { openConsole } from "../report/console.ts";
 import { interruption } from "./interruption.ts";
-import { quoted } from "./traces.ts";
 import { separateWords } from "./words.ts";
 
 export interface ExploreOptions {
@@ -49,7 +49,7 @@ export async function exploreCommand(words: readonly string[], options: ExploreO
       millisecondsMax: timeLimit,
       ...(maxDepth === undefined ? {} : { depthMax: maxDepth }),
     },
-    command: commandLine(names, assignments, options.specs),
+    command: commandLine(["explore", ...names, ...assignments.flatMap((word) => ["--set", word])], options.specs),
   });
   try {
     const served = await serve(session, await bundleAssets(), options.port ?? 0);
@@ -62,12 +62,6 @@ export async function exploreCommand(words: readonly string[], options: ExploreO
     await session.close();
   }
   return EXIT.ok;
-}
-
-function commandLine(names: readonly string[], assignments: readonly string[], specs: string | undefined): string {
-  const set = assignments.flatMap((word) => ["--set", word]);
-  const words = ["explore", ...names, ...set, ...(specs === undefined ? [] : ["--specs", specs])];
-  return ["npx quorate-check", ...words.map(quoted)].join(" ");
 }
 
 /** The part of a shared address that names the path: another person's server has another port. */

@@ -68,7 +68,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   const codes: ExitCode[] = [];
   const signal = interruption();
   await pool.doJobs(console, own, signal, (job, end) => {
-    const verdict = reportJob(console, job, end);
+    const verdict = reportJob(console, job, end, options.specs);
     run.end(run.indices[codes.push(verdict.exitCode) - 1] as number, verdict);
   });
   for (const index of signal.aborted ? [] : run.indices.slice(own.length)) {
@@ -89,9 +89,11 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   return gravest(codes);
 }
 
-function reportJob(console: Console, job: Job, end: JobEnd): Verdict {
+function reportJob(console: Console, job: Job, end: JobEnd, specs: string | undefined): Verdict {
   if (end instanceof UserError) return reportFault(console, end);
-  return job.type === "model" ? reportModel(console, job.files, job.setting, end) : reportMutant(console, job, end);
+  return job.type === "model"
+    ? reportModel(console, job.files, job.setting, end, specs)
+    : reportMutant(console, job, end);
 }
 
 function reportFault(console: Console, { message, exitCode }: UserError): Verdict {
@@ -105,6 +107,7 @@ function reportModel(
   files: SpecFiles,
   { model, expect }: Setting,
   { parameters, result }: JobResult,
+  specs: string | undefined,
 ): Verdict {
   const { name } = files;
   const outcome = judge(result, expect);
@@ -118,6 +121,6 @@ function reportModel(
   reportModelLine(console, `${name}:${model}`, expect, result, outcome);
   if (exitCode === EXIT.ok || exitCode === EXIT.expectation) return ended;
   reportTrace(console, result);
-  reportSaved(console, saveTraces(console, result, { spec: name, model, parameters, file: null }));
+  reportSaved(console, saveTraces(console, result, { spec: name, model, parameters, file: null }), new Map(), specs);
   return ended;
 }

@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import { commandLine } from "../report/command-line.ts";
 import { openConsole } from "../report/console.ts";
 import { makeFolder } from "../folders.ts";
 
@@ -12,17 +13,18 @@ import { makeFolder } from "../folders.ts";
 const TEMPLATE = new URL("../../src/init/", import.meta.url);
 const FILES: readonly string[] = ["spec.ts", "manifest.json", "mutants.ts"];
 
-export function initCommand(name: string, { specs = "specs" }: { readonly specs?: string }): ExitCode {
+export function initCommand(name: string, { specs }: { readonly specs?: string }): ExitCode {
   if (!/^[a-z0-9-]+(\/[a-z0-9-]+)*$/.test(name)) {
     throw new UserError(
       EXIT.usage,
       `"${name}" can't be a spec's name: use small letters, digits and hyphens, as in leader-election.`,
     );
   }
-  const folder = join(specs, name);
+  const folder = join(specs ?? "specs", name);
   const existing = FILES.map((file) => join(folder, file)).find((file) => existsSync(file));
   if (existing !== undefined) {
-    throw new UserError(EXIT.usage, `${existing} exists already. Name another spec: npx quorate-check init NAME`);
+    const again = commandLine(["init", "NAME"], specs);
+    throw new UserError(EXIT.usage, `${existing} exists already. Name another spec: ${again}`);
   }
   try {
     makeFolder(folder);
@@ -37,14 +39,14 @@ export function initCommand(name: string, { specs = "specs" }: { readonly specs?
     );
   }
   const console = openConsole(false);
-  const { bold } = console.colors;
+  const command = (...words: readonly string[]): string => console.colors.bold(commandLine(words, specs));
   console.report(`Written: ${FILES.map((file) => join(folder, file)).join(", ")}.\n`);
   if (!isInstalled()) {
     console.report("It imports @quorate/checker and @quorate/core, which are not installed here yet.\n");
   }
-  console.report(`Check it:\n  ${bold(`npx quorate-check run ${name}`)}`);
-  console.report(`See its states in the browser, step by step:\n  ${bold(`npx quorate-check explore ${name}`)}`);
-  console.report(`All specs with their expected counts, and their mutants, as in CI:\n  ${bold("npx quorate-check")}`);
+  console.report(`Check it:\n  ${command("run", name)}`);
+  console.report(`See its states in the browser, step by step:\n  ${command("explore", name)}`);
+  console.report(`All specs with their expected counts, and their mutants, as in CI:\n  ${command()}`);
   return EXIT.ok;
 }
 

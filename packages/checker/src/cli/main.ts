@@ -24,6 +24,7 @@ import { readShard } from "../gate/shard.ts";
 import type { ShardOptions } from "../gate/shard.ts";
 import { simulateCommand } from "./simulate-command.ts";
 import type { SimulateOptions } from "./simulate-command.ts";
+import { commandLine } from "../report/command-line.ts";
 import { version } from "../version.ts";
 import { recordingCommand } from "./recording-command.ts";
 import type { RecordingOptions } from "./recording-command.ts";
@@ -263,7 +264,7 @@ Examples:
 
 // Reports an unknown command by its name; commander would only say that there are too many arguments.
 program.allowExcessArguments().action(async (options: GateOptions, { args: [word] }: Command) => {
-  if (word !== undefined) throw noSuchCommand(word);
+  if (word !== undefined) throw noSuchCommand(word, options.specs);
   finish(await gateCommand(options));
 });
 
@@ -292,11 +293,11 @@ function exitCodeOf(error: unknown): ExitCode {
   return EXIT.system;
 }
 
-function noSuchCommand(word: string): UserError {
+function noSuchCommand(word: string, specs: string | undefined): UserError {
   const names = program.commands.map((command) => command.name());
   const near = didYouMean(word, names);
   const advice =
-    near === "" ? ` The commands are ${names.join(", ")}; \`npx quorate-check run ${word}\` runs a spec.` : near;
+    near === "" ? ` The commands are ${names.join(", ")}; \`${commandLine(["run", word], specs)}\` runs a spec.` : near;
   return new UserError(EXIT.usage, `There is no command ${word}.${advice}`);
 }
 

@@ -52,7 +52,7 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
     const verdict =
       end instanceof UserError
         ? { exitCode: end.exitCode, reason: end.message, seconds: 0 }
-        : reportMutant(console, job, end, options.show === true);
+        : reportMutant(console, job, end, options);
     run.end(run.indices[codes.push(verdict.exitCode) - 1] as number, verdict);
   });
   await run.close();
@@ -94,7 +94,7 @@ export function reportMutant(
   console: Console,
   job: Extract<Job, { type: "mutant" }>,
   { parameters, result, breaksUnedited }: JobResult,
-  show = false,
+  { show, specs }: Pick<MutantsOptions, "show" | "specs"> = {},
 ): Verdict {
   const { colors } = console;
   const { files, mutant } = job;
@@ -109,10 +109,10 @@ export function reportMutant(
   console.report(colors.dim(`        ${mutant.about} ${mutant.source}.`));
   if (mutant.reference !== undefined) console.report(colors.dim(`        ${referenceText(mutant.reference)}`));
   if (fault !== null) console.report(colors.red(`        ${fault}`));
-  if (show && caught?.trace) {
+  if (show === true && caught?.trace) {
     reportTrace(console, result);
     const target = { spec: files.name, model: "", parameters, mutant: mutant.id, file: null };
-    reportSaved(console, saveTraces(console, result, target));
+    reportSaved(console, saveTraces(console, result, target), new Map(), specs);
   }
   return { exitCode: fault === null ? EXIT.ok : EXIT.expectation, reason: fault ?? "", seconds: result.seconds };
 }

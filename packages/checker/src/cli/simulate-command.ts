@@ -3,6 +3,7 @@
 import { findRoot, readManifest, select } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
 import { singleSetting } from "../catalog/settings.ts";
+import { commandLine } from "../report/command-line.ts";
 import { reportSimulation, simulationJson } from "../report/simulation.ts";
 import { reportTrace, titleOf } from "../report/text.ts";
 import { SubjectError } from "../run.ts";
@@ -85,8 +86,8 @@ export async function simulateCommand(words: readonly string[], given: SimulateO
     subject: () => subject,
     options,
   });
-  reportSaved(console, traces, pictures);
-  reportSimulation(console, result, ["npx quorate-check simulate", ...names, ...repeated(options)].join(" "));
+  reportSaved(console, traces, pictures, options.specs);
+  reportSimulation(console, result, commandLine(["simulate", ...names, ...repeated(options)], options.specs));
   if (options.json === true)
     process.stdout.write(`${simulationJson(name, model, parameters, result, traces, pictures)}\n`);
   return exitCodeOf(result, expect?.property);
@@ -94,7 +95,10 @@ export async function simulateCommand(words: readonly string[], given: SimulateO
 
 /** The options on which a run depends, as on the command line. */
 function repeated({ set = [], maxDepth }: SimulateOptions): readonly string[] {
-  return [...set.map((word) => `--set ${word}`), ...(maxDepth === undefined ? [] : [`--max-depth ${maxDepth}`])];
+  return [
+    ...set.flatMap((word) => ["--set", word]),
+    ...(maxDepth === undefined ? [] : ["--max-depth", String(maxDepth)]),
+  ];
 }
 
 /** @param expected the property that should break, if the model is known to be wrong */

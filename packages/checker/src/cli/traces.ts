@@ -6,6 +6,7 @@ import { keyOf } from "../properties.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 import type { ParameterValues } from "../spec.ts";
 import { itfPieces } from "../trace/itf.ts";
+import { commandLine } from "../report/command-line.ts";
 import type { Console } from "../report/console.ts";
 import { pictureLines } from "./pictures.ts";
 import type { Pictures } from "./pictures.ts";
@@ -48,25 +49,25 @@ export function saveTraces(
   return saved;
 }
 
-/** Prints where traces and their pictures were saved, and how to replay them. */
+/**
+ * Prints where traces and their pictures were saved, and how to replay them.
+ *
+ * @param specs the folder of `--specs`
+ */
 export function reportSaved(
   console: Console,
   saved: ReadonlyMap<string, string>,
   pictures: Pictures = new Map(),
+  specs?: string,
 ): void {
   for (const key of new Set([...saved.keys(), ...pictures.keys()])) {
     const file = saved.get(key);
     const lines = [
-      ...(file === undefined ? [] : [`Saved as ${file}; run it again with: npx quorate-check replay ${quoted(file)}`]),
+      ...(file === undefined ? [] : [`Saved as ${file}; run it again with: ${commandLine(["replay", file], specs)}`]),
       ...pictureLines(pictures.get(key) ?? {}),
     ];
     if (lines.length > 0) console.report(`${lines.join("\n")}\n`);
   }
-}
-
-/** Quotes a word for a shell. */
-export function quoted(word: string): string {
-  return /^[\w./:@%+=,\\-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 /** The spec's name as stored in a trace. For a file it is the path from the trace, so that both can be moved together. */

@@ -1,5 +1,6 @@
 import { isPath } from "../catalog/catalog.ts";
 import { EXIT, UserError } from "../exit.ts";
+import { quoted } from "../report/command-line.ts";
 
 /**
  * Separates specs from assignments, since several assignments may follow one `--set`. A word `name=value` is an assignment; a
@@ -13,7 +14,7 @@ export function separateWords(
   const specs = words.filter((word) => !more.includes(word));
   const [first] = more;
   if (first !== undefined && set.length === 0) {
-    throw new UserError(EXIT.usage, `${first} is not a spec; a parameter is given as --set ${first}.`);
+    throw new UserError(EXIT.usage, `${first} is not a spec; a parameter is given as --set ${quoted(first)}.`);
   }
   if (specs.length === 0) {
     throw new UserError(EXIT.usage, "No spec is named. `npx quorate-check list` shows them.");
