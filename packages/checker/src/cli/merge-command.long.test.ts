@@ -1,6 +1,7 @@
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
 import { EXIT } from "../exit.ts";
+import { FORMAT } from "../gate/shard.ts";
 
 const workplace = new Workplace();
 afterAll(() => workplace.remove());
@@ -62,4 +63,65 @@ test("a file that has no results, and a command without parts, are refused", asy
   expect(merge.code).toBe(EXIT.load);
   expect(list.stderr).toContain("--shard and --results are for the gate, run and mutants, not for list.");
   expect(list.code).toBe(EXIT.usage);
+});
+
+test("whole runs of different sources are not joined", async () => {
+  workplace.write("edited.ts", workplace.read("counter.ts"));
+  await workplace.check("run", "edited.ts", "--results", "old.json");
+  workplace.write("edited.ts", workplace.read("counter.ts").replace("counter < small", "counter < 2"));
+  await workplace.check("run", "edited.ts", "--results", "new.json");
+  const { stderr, code } = await workplace.check("merge", "new.json", "old.json");
+  expect(stderr).toContain("old.json and new.json are of different sources");
+  expect(code).toBe(EXIT.load);
+});
+
+test("a spec that can't be bundled still has results of a whole run", async () => {
+  workplace.write("lazy.ts", `${workplace.read("counter.ts")}\nexport const later = () => import("./absent.ts");\n`);
+  const { stderr, code } = await workplace.check("run", "lazy.ts", "--results", "lazy.json");
+  expect(stderr).toContain("warning: merge won't notice if these sources change.");
+  expect(code).toBe(EXIT.ok);
+  expect((await workplace.check("merge", "lazy.json")).code).toBe(EXIT.ok);
+});
+
+/** Writes a file as the earliest versions did, with the first result of `size`. */
+function saved(exitCode: number, parts = 1, size = 1): string {
+  const file = `saved-${exitCode}-${parts}.json`;
+  const results = [{ index: 0, exitCode, report: `ended with ${exitCode}` }];
+  workplace.write(file, JSON.stringify({ format: FORMAT, part: 1, parts, whole: "", size, seconds: 0, results }));
+  return file;
+}
+
+test.each([
+  [EXIT.safety, EXIT.ok],
+  [EXIT.safety, EXIT.expectation],
+  [EXIT.safety, EXIT.incomplete],
+  [EXIT.ok, EXIT.incomplete],
+])("of two results of one part, %i counts and %i does not, in each order", async (kept, dropped) => {
+  const files = [saved(kept), saved(dropped)];
+  for (const order of [files, files.toReversed()]) {
+    const { stdout, code } = await workplace.check("merge", ...order);
+    expect([stdout.split("\n")[0], code]).toEqual([`ended with ${kept}`, kept]);
+  }
+});
+
+test("parts without work are not missed", async () => {
+  const { stdout, code } = await workplace.check("merge", saved(EXIT.ok, 99_999_999_999, 3));
+  expect(stdout).toContain("Incomplete, without part 2, 3: ");
+  expect(code).toBe(EXIT.incomplete);
+});
+
+test("a command that is refused keeps the files of earlier results", async () => {
+  const live = workplace.read("counter.ts").replace("sometimes:", 'fairness: "weak", eventually:');
+  workplace.write("live.ts", live);
+  const files = ["--results", "keep.json", "--junit", "keep.xml"];
+  for (const file of ["keep.json", "keep.xml"]) workplace.write(file, "earlier");
+  for (const [expected, ...words] of [
+    [EXIT.usage, ...files, "--workers", "2", "--reduce"],
+    [EXIT.usage, ...files, "--checkpoint", "search"],
+    [EXIT.system, "--results", "keep.json", "--junit", "specs"],
+    [EXIT.system, "--results", "specs", "--junit", "keep.xml"],
+  ] as const) {
+    const { code } = await workplace.check("run", "live.ts", ...words);
+    expect([code, workplace.read("keep.json"), workplace.read("keep.xml")]).toEqual([expected, "earlier", "earlier"]);
+  }
 });

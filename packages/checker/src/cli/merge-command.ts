@@ -3,10 +3,11 @@
 import { readFileSync } from "node:fs";
 import * as z from "zod";
 import { openConsole } from "../report/console.ts";
+import { joinTables, reportMatrix } from "../report/matrix.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { FORMAT } from "../gate/shard.ts";
-import type { ShardOptions, ShardResults } from "../gate/shard.ts";
+import type { ShardOptions, ShardResults, WorkResult } from "../gate/shard.ts";
 import { writeJunit } from "../ci/junit.ts";
 import { withMissing } from "../ci/outcome.ts";
 
@@ -24,6 +25,29 @@ const outcome = z
   })
   .exactOptional();
 
+const parameter = z.union([z.string(), z.number(), z.boolean()]);
+
+const cell = z.object({
+  model: z.string(),
+  row: z.record(z.string(), parameter),
+  column: parameter,
+  answers: z.record(z.string(), z.enum(["yes", "bounded", "no", "unknown", "lacking"])),
+  broken: z.array(z.object({ claim: z.string(), steps: z.int() })),
+});
+
+const table = z
+  .object({
+    spec: z.string(),
+    specs: z.string().exactOptional(),
+    matrix: z.object({
+      rows: z.array(z.string()),
+      columns: z.string(),
+      claims: z.record(z.string(), z.array(z.string())),
+    }),
+    cells: z.array(cell),
+  })
+  .exactOptional();
+
 const schema: z.ZodType<ShardResults> = z.object({
   format: z.literal(FORMAT),
   part: z.int().positive(),
@@ -32,7 +56,7 @@ const schema: z.ZodType<ShardResults> = z.object({
   sources: z.string().exactOptional(),
   size: z.int(),
   seconds: z.number(),
-  results: z.array(z.object({ index: z.int(), exitCode, report: z.string(), outcome })),
+  results: z.array(z.object({ index: z.int(), exitCode, report: z.string(), outcome, table })),
 });
 
 export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOptions, "junit"> = {}): ExitCode {
@@ -52,23 +76,25 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     const why = `${changed.file} and ${one?.file} are of different sources`;
     throw new UserError(EXIT.load, `${why}: run one of these parts again.`);
   }
-  // A machine that was replaced may have left results too.
-  const results = new Map(all.flatMap((part) => part.results.map((result) => [result.index, result])));
-  const codes: ExitCode[] = [];
-  for (let index = 0; index < first.size; index++) {
-    const result = results.get(index);
-    if (result === undefined) continue;
-    console.report(result.report);
-    codes.push(result.exitCode);
+  const results = withoutRepeats(all.flatMap((part) => part.results)).filter(
+    ({ index }) => index >= 0 && index < first.size,
+  );
+  for (const { report } of results) console.report(report);
+  for (const whole of joinTables(results.flatMap((result) => result.table ?? []))) {
+    console.report("");
+    reportMatrix(console, whole);
   }
-  const outcomes = [...results.values()].flatMap((result) => result.outcome ?? []);
+  const codes = results.map((result) => result.exitCode);
+  const outcomes = results.flatMap((result) => result.outcome ?? []);
   if (junit !== undefined) writeJunit(junit, withMissing(outcomes, first.size));
   const { green, red, yellow } = console.colors;
   const good = codes.filter((code) => code === EXIT.ok).length;
   const most = all.reduce((longest, { seconds }) => Math.max(longest, seconds), 0);
   if (codes.length < first.size) {
     const found = new Set(all.map(({ part }) => part));
-    const missing = Array.from({ length: first.parts }, (_, index) => index + 1).filter((part) => !found.has(part));
+    // Further parts have no work.
+    const due = Math.min(first.parts, first.size);
+    const missing = Array.from({ length: due }, (_, index) => index + 1).filter((part) => !found.has(part));
     const why = missing.length === 0 ? "a part was stopped before its end" : `without part ${missing.join(", ")}`;
     console.report(yellow(`\nIncomplete, ${why}: ${codes.length} of ${first.size} results, ${good} as expected.`));
     return gravest([...codes, EXIT.incomplete]);
@@ -79,6 +105,21 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     `\n${verdict}: ${good} of ${first.size} came out as expected, in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}.`,
   );
   return gravest(codes);
+}
+
+/** One result for each piece of work, in their order. A part that was run again has left several. */
+function withoutRepeats(all: readonly WorkResult[]): readonly WorkResult[] {
+  const kept = new Map<number, WorkResult>();
+  for (const result of all) {
+    const other = kept.get(result.index);
+    if (other === undefined || replaces(result.exitCode, other.exitCode)) kept.set(result.index, result);
+  }
+  return [...kept.values()].sort((a, b) => a.index - b.index);
+}
+
+/** The graver result counts, except that an incomplete one yields to each that is finished. */
+function replaces(code: ExitCode, other: ExitCode): boolean {
+  return other === EXIT.incomplete || (code !== EXIT.incomplete && gravest([code, other]) === code);
 }
 
 function read(file: string): ShardResults {

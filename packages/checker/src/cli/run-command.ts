@@ -14,14 +14,15 @@ import { judge, reasonOf } from "../expectation.ts";
 import type { Outcome } from "../expectation.ts";
 import type { Expectation } from "../manifest.ts";
 import { resultJson } from "../report/json.ts";
-import { matrixJson, reportMatrix } from "../report/matrix.ts";
-import type { MatrixRun } from "../report/matrix.ts";
+import { cellOf, joinTables, matrixJson, reportMatrix } from "../report/matrix.ts";
+import type { Table } from "../report/matrix.ts";
 import { reportModelLine } from "../report/model-line.ts";
 import { reportReduction } from "../report/reduction.ts";
 import { reportActions, reportCounts, reportProperties, reportTrace, titleOf } from "../report/text.ts";
 import type { Progress, RunLimits, RunResult } from "../run.ts";
 import type { Matrix, ParameterValues, Spec } from "../spec.ts";
 import { runTogether } from "../workers/run-together.ts";
+import { rejectUnknownClaims } from "./claims.ts";
 import { needsOnePlace, rejectCombinations } from "./combinations.ts";
 import { findAllViolations } from "../all-violations.ts";
 import { openConsole } from "../report/console.ts";
@@ -58,6 +59,15 @@ export interface RunOptions extends ShardOptions, PictureOptions {
   readonly reduce?: true;
 }
 
+/** One model to run. */
+interface Planned {
+  readonly selection: Selection;
+  readonly spec: Spec;
+  readonly setting: Setting;
+  /** The table that shows its result, if there is one. */
+  readonly matrix: Matrix | undefined;
+}
+
 /** Runs the selected specs and returns the exit code. */
 export async function runCommand(words: readonly string[], given: RunOptions): Promise<ExitCode> {
   const plain = openConsole(given.json === true);
@@ -65,29 +75,23 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   const { specs: names, assignments } = separateWords(words, given.set ?? []);
   const options = { ...given, set: assignments };
   const selections = names.flatMap((word) => select(word, () => options.specs ?? findRoot(".")));
-  const settings: { readonly selection: Selection; readonly spec: Spec; readonly setting: Setting }[] = [];
+  const settings: Planned[] = [];
   for (const selection of selections) {
     const spec = await loadSpec(selection.files);
-    for (const found of settingsOf(spec, selection, assignments)) settings.push({ selection, spec, setting: found });
+    const matrix = selection.model === null && assignments.length === 0 ? spec.matrix : undefined;
+    for (const found of settingsOf(spec, selection, assignments))
+      settings.push({ selection, spec, setting: found, matrix });
+    if (matrix !== undefined) rejectUnknownClaims(selection.files, spec);
   }
-  const flag = (["trace", "html", "svg", "mermaid"] as const).find((name) => options[name] !== undefined);
-  if (flag !== undefined && settings.length > 1) {
-    throw new UserError(
-      EXIT.usage,
-      `--${flag} names one file, and ${settings.length} models are to run; name one model.`,
-    );
-  }
+  // Opening the run replaces the files of earlier results.
+  rejectOptions(plain, options, settings);
   const run = await ShardRun.open(plain, settings.map(workFor), options);
   const { console, indices } = run;
-  rejectCombinations(options, settings.length);
   if (indices.length === 0) console.note(`quorate-check: there is no model for ${run.of}.`);
   const codes: ExitCode[] = [];
-  const tables = new Map<string, { readonly matrix: Matrix; readonly runs: MatrixRun[] }>();
+  const tables: Table[] = [];
   for (const index of indices) {
-    const { selection, spec, setting: found } = settings[index] as (typeof settings)[number];
-    const { name } = selection.files;
-    const isWhole = selection.model === null && assignments.length === 0;
-    const matrix = isWhole ? spec.matrix : undefined;
+    const { selection, spec, setting: found, matrix } = settings[index] as Planned;
     if (codes.length > 0 && matrix === undefined) console.report("");
     const { verdict, result } = await runOne(
       console,
@@ -98,11 +102,13 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
       signal,
       matrix !== undefined,
     );
-    if (matrix !== undefined) {
-      const table = tables.get(name) ?? { matrix, runs: [] };
-      table.runs.push({ model: found.model, parameters: found.parameters, result });
-      tables.set(name, table);
-    }
+    const table = matrix && {
+      spec: selection.files.name,
+      ...(options.specs === undefined ? {} : { specs: options.specs }),
+      matrix,
+      cells: [cellOf(matrix, { ...found, result })],
+    };
+    if (table !== undefined) tables.push(table);
     const ended = codes.push(verdict.exitCode);
     const isStopped = signal.aborted || result.limit === "interrupted";
     if (isStopped && ended < indices.length) {
@@ -110,27 +116,41 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
       codes.push(EXIT.incomplete);
       break;
     }
-    run.end(index, verdict);
+    run.end(index, verdict, table);
   }
-  for (const [name, { matrix, runs }] of tables) {
+  for (const table of joinTables(tables)) {
     console.report("");
-    reportMatrix(console, name, matrix, runs);
-    if (options.json === true) process.stdout.write(`${matrixJson(name, matrix, runs)}\n`);
+    reportMatrix(console, table);
+    if (options.json === true) process.stdout.write(`${matrixJson(table)}\n`);
   }
   await run.close();
   return gravest(codes);
 }
 
+/** @throws UserError if the options don't fit each other or the models */
+function rejectOptions(console: Console, options: RunOptions, models: readonly Planned[]): void {
+  const flag = (["trace", "html", "svg", "mermaid"] as const).find((name) => options[name] !== undefined);
+  if (flag !== undefined && models.length > 1) {
+    throw new UserError(
+      EXIT.usage,
+      `--${flag} names one file, and ${models.length} models are to run; name one model.`,
+    );
+  }
+  rejectCombinations(options, models.length);
+  if (options.checkpoint === undefined) return;
+  for (const {
+    selection,
+    spec,
+    setting: { model, parameters },
+  } of models) {
+    const title = `${selection.files.name}:${model}`;
+    // This refuses a search that can't be saved.
+    needsOnePlace(console, title, () => buildSpec(title, spec, parameters), options);
+  }
+}
+
 /** One setting as work that can be divided among machines. */
-function workFor({
-  selection,
-  spec: loaded,
-  setting: { model, parameters, expect },
-}: {
-  readonly selection: Selection;
-  readonly spec: Spec;
-  readonly setting: Setting;
-}): Work {
+function workFor({ selection, spec: loaded, setting: { model, parameters, expect } }: Planned): Work {
   const { name: spec, specFile: file, manifestFile: expectations } = selection.files;
   const title = titleOf(`${spec}:${model}`, loaded, parameters);
   return { title, cost: expect?.generated ?? 1, spec, file, expectations };
@@ -192,7 +212,7 @@ async function runOne(
     subject: () => buildSpec(title, spec, parameters),
     options,
   });
-  if (!isBrief) reportSaved(console, traces, pictures);
+  if (!isBrief) reportSaved(console, traces, pictures, options.specs);
   if (!isInTable) reportWhole(console, result, expect, outcome);
   const places = {
     checkpoint: place?.file ?? null,

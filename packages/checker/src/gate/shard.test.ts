@@ -19,6 +19,11 @@ test("more parts than work leave some with none", () => {
   expect(workOf([{ title: "model", cost: 1, ...spec }], { part: 2, parts: 2 })).toEqual([]);
 });
 
+test("any number of parts that can be counted is possible", () => {
+  expect(workOf([{ title: "model", cost: 1, ...spec }], readShard("1/99999999999"))).toEqual([0]);
+  expect(() => readShard(`1/${"9".repeat(20)}`)).toThrow("There can't be so many parts.");
+});
+
 test.each(["0/2", "3/2", "1", "1/0", "a/b", "1/2/3"])("%s is refused as a part", (text) => {
   expect(() => readShard(text)).toThrow("It must be a part and the number of parts, from 1/5 to 5/5.");
 });

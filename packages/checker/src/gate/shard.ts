@@ -10,6 +10,7 @@ import { stripVTControlCharacters } from "node:util";
 import { InvalidArgumentError } from "commander";
 import { hashOfSources } from "../catalog/sources.ts";
 import type { Console } from "../report/console.ts";
+import type { Table } from "../report/matrix.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import type { Diagram } from "../diagram/diagram.ts";
@@ -52,6 +53,8 @@ export interface WorkResult {
   readonly report: string;
   /** For servers that run checks. Earlier versions did not save it. */
   readonly outcome?: Outcome;
+  /** Its cell, if the model is part of a matrix. Earlier versions did not save it. */
+  readonly table?: Table;
 }
 
 /** The content of a file of results. */
@@ -84,12 +87,14 @@ export function readShard(text: string): Shard {
   if (part === undefined || parts === undefined || Number(part) > Number(parts)) {
     throw new InvalidArgumentError("It must be a part and the number of parts, from 1/5 to 5/5.");
   }
+  if (!Number.isSafeInteger(Number(parts))) throw new InvalidArgumentError("There can't be so many parts.");
   return { part: Number(part), parts: Number(parts) };
 }
 
 /** The work of one part, by index. Parts take about the same time, and each machine divides in the same way. */
 export function workOf(all: readonly Work[], { part, parts }: Shard): readonly number[] {
-  const loads = Array.from({ length: parts }, () => 0);
+  // Further parts get no work.
+  const loads = Array.from({ length: Math.min(parts, all.length) }, () => 0);
   const own: number[] = [];
   const largestFirst = [...all.keys()].sort((a, b) => (all[b]?.cost ?? 0) - (all[a]?.cost ?? 0) || a - b);
   for (const index of largestFirst) {
@@ -98,6 +103,21 @@ export function workOf(all: readonly Work[], { part, parts }: Shard): readonly n
     if (least === part - 1) own.push(index);
   }
   return own.sort((a, b) => a - b);
+}
+
+/** The hash by which `merge` tells results of different sources apart; null if there is none. */
+async function sourcesOf(console: Console, all: readonly Work[], { shard }: ShardOptions): Promise<string | null> {
+  const read = all.filter(({ isUnloadable }) => isUnloadable !== true);
+  const expectations = read.flatMap((work) => work.expectations ?? []).filter((file) => existsSync(file));
+  const files = new Set([...read.map(({ file }) => file), ...expectations]);
+  try {
+    return await hashOfSources([...files], "the results");
+  } catch (error) {
+    // Some specs run although they can't be bundled, and the results of a whole run are of use without others.
+    if (shard !== undefined || !(error instanceof UserError)) throw error;
+    console.note(`quorate-check: warning: merge won't notice if these sources change. ${error.message}`);
+    return null;
+  }
 }
 
 /** Does this machine's part of some work, and saves its results if there is a file for them. */
@@ -118,11 +138,7 @@ export class ShardRun {
   #lines: string[] = [];
 
   static async open(console: Console, all: readonly Work[], options: ShardOptions): Promise<ShardRun> {
-    const isToMerge = options.shard !== undefined && options.results !== undefined;
-    const read = all.filter(({ isUnloadable }) => isUnloadable !== true);
-    const expectations = read.flatMap((work) => work.expectations ?? []).filter((file) => existsSync(file));
-    const files = new Set([...read.map(({ file }) => file), ...expectations]);
-    const sources = isToMerge ? await hashOfSources([...files], "the results") : null;
+    const sources = options.results === undefined ? null : await sourcesOf(console, all, options);
     return new ShardRun(console, all, options, sources);
   }
 
@@ -139,9 +155,10 @@ export class ShardRun {
     this.#sources = sources;
     this.indices = workOf(all, shard);
     this.console = { ...console, report: (line) => this.#report(console, line) };
-    // Better now than after hours of work.
-    this.#save();
+    // Better now than after hours of work. Neither file loses its content if the other can't be written.
+    this.#write("", "a");
     this.#saveJunit();
+    this.#save();
   }
 
   /** The names of the part for a sentence about its work; empty if it is the whole. */
@@ -151,12 +168,12 @@ export class ShardRun {
   }
 
   /** Everything reported since the last call belongs to this piece of work. */
-  end(index: number, { exitCode, reason, seconds, draw = null }: Verdict): void {
+  end(index: number, { exitCode, reason, seconds, draw = null }: Verdict, table?: Table): void {
     const { title, spec, file } = this.#all[index] as Work;
     const report = this.#lines.join("\n");
     this.#lines = [];
     const outcome = { spec, file: relative(".", file), title, exitCode, seconds, reason, report };
-    this.#results.push({ index, exitCode, report, outcome });
+    this.#results.push({ index, exitCode, report, outcome, ...(table === undefined ? {} : { table }) });
     if (exitCode !== EXIT.ok && isGitHub(process.env)) {
       this.console.note(annotationOf(outcome, process.env));
       if (draw !== null) this.#drawings.set(title, draw);
@@ -198,9 +215,14 @@ export class ShardRun {
       seconds: Math.round((performance.now() - this.#started) / 1000),
       results: this.#results,
     };
+    this.#write(`${JSON.stringify(results)}\n`, "w");
+  }
+
+  #write(text: string, flag: "a" | "w"): void {
+    if (this.#file === null) return;
     try {
       makeFolder(dirname(this.#file));
-      writeFileSync(this.#file, `${JSON.stringify(results)}\n`);
+      writeFileSync(this.#file, text, { flag });
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       throw new UserError(EXIT.system, `The results can't be saved: ${reason}. Name another file with --results.`);

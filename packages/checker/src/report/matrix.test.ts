@@ -3,8 +3,8 @@ import type { PropertyResult } from "../run.ts";
 import type { Matrix } from "../spec.ts";
 import { spec } from "../spec.ts";
 import { collected } from "./console.ts";
-import { matrixJson, reportMatrix } from "./matrix.ts";
-import type { MatrixRun } from "./matrix.ts";
+import { cellOf, matrixJson, reportMatrix } from "./matrix.ts";
+import type { MatrixRun, Table } from "./matrix.ts";
 
 const matrix: Matrix = { rows: ["links"], columns: "protocol", claims: { safety: ["agreement"], end: ["decided"] } };
 
@@ -19,6 +19,10 @@ function ran(
   return { model, parameters: { protocol, links }, result: { properties } };
 }
 
+function tableOf(name: string, all: readonly MatrixRun[], of: Matrix = matrix): Table {
+  return { spec: name, matrix: of, cells: all.map((run) => cellOf(of, run)) };
+}
+
 const step = { action: null, state: {} };
 const runs = [
   ran("a", ["raft", "good"], {}, {}),
@@ -27,7 +31,7 @@ const runs = [
 ];
 
 test("each cell answers each claim, and a no names its command", () => {
-  expect(collected((console) => reportMatrix(console, "models", matrix, runs))).toEqual([
+  expect(collected((console) => reportMatrix(console, tableOf("models", runs)))).toEqual([
     "links  raft      zab",
     "good   yes  yes  yes  yes*",
     "bad    -    -    no   -",
@@ -43,13 +47,25 @@ test("each claim that breaks has its own number of steps, and a spec without a m
   const broken = { verdict: "violated", trace: [step, step] } as const;
   const later = { verdict: "violated", trace: [step, step, step] } as const;
   const lines = collected((console) =>
-    reportMatrix(console, "lock", matrix, [ran("custom", ["raft", "bad"], later, broken)]),
+    reportMatrix(console, tableOf("lock", [ran("custom", ["raft", "bad"], later, broken)])),
   );
   expect(lines.at(-1)).toBe("  npx quorate-check run lock  no safety after 2 steps, no end after 1 step");
 });
 
+test("a model that lacks a property of a claim does not answer yes", () => {
+  const both = { ...matrix, claims: { good: ["agreement", "decided"] } };
+  const some = [ran("a", ["raft", "good"], {}), ran("b", ["zab", "good"], { verdict: "violated" })];
+  const table = tableOf("models", some, both);
+  expect(collected((console) => reportMatrix(console, table)).slice(1, 4)).toEqual([
+    "good   -     no",
+    "\nEach cell answers: good?",
+    "- not checked, since the model lacks a property of the claim",
+  ]);
+  expect(matrixJson(table)).toContain('"raft":{"model":"a","good":"unknown"}');
+});
+
 test("the same as JSON", () => {
-  expect(JSON.parse(matrixJson("models", matrix, runs))).toEqual({
+  expect(JSON.parse(matrixJson(tableOf("models", runs)))).toEqual({
     spec: "models",
     matrix: {
       columns: "protocol",

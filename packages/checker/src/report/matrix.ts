@@ -3,6 +3,7 @@
 import { CUSTOM } from "../catalog/settings.ts";
 import type { RunResult } from "../run.ts";
 import type { Matrix, ParameterValues, ParameterValue } from "../spec.ts";
+import { commandLine } from "./command-line.ts";
 import type { Console } from "./console.ts";
 
 /** One model that has been run. */
@@ -12,11 +13,17 @@ export interface MatrixRun {
   readonly result: Pick<RunResult, "properties">;
 }
 
-/** `bounded`: yes, in all runs that the model's bounds allow to go on. `unknown`: the search has ended before. */
-export type Answer = "yes" | "bounded" | "no" | "unknown";
+/**
+ * - `bounded`: yes, in all runs that the model's bounds allow to go on.
+ * - `unknown`: the search has ended before.
+ * - `lacking`: the model does not have all properties of the claim.
+ */
+export type Answer = "yes" | "bounded" | "no" | "unknown" | "lacking";
 
-interface Cell {
+/** All that the table shows of one model. Files of results contain it. */
+export interface Cell {
   readonly model: string;
+  readonly row: ParameterValues;
   readonly column: ParameterValue;
   /** By claim. */
   readonly answers: { readonly [claim: string]: Answer };
@@ -24,46 +31,65 @@ interface Cell {
   readonly broken: readonly { readonly claim: string; readonly steps: number }[];
 }
 
-export interface MatrixRow {
-  readonly parameters: ParameterValues;
+/** The table of one spec, or a part of it. */
+export interface Table {
+  readonly spec: string;
+  /** The folder of `--specs`, if the user named one. */
+  readonly specs?: string;
+  readonly matrix: Matrix;
   readonly cells: readonly Cell[];
 }
 
-/** The rows in the order of their first models. */
-export function matrixRows({ rows, columns, claims }: Matrix, runs: readonly MatrixRun[]): readonly MatrixRow[] {
-  const byRow = new Map<string, { readonly parameters: ParameterValues; readonly cells: Cell[] }>();
-  for (const { model, parameters, result } of runs) {
-    const own = Object.fromEntries(rows.map((name) => [name, parameters[name] ?? ""]));
-    const key = JSON.stringify(own);
-    const row = byRow.get(key) ?? { parameters: own, cells: [] };
-    byRow.set(key, row);
-    const answers = Object.entries(claims).map(([claim, names]) => [claim, answerOf(names, result)] as const);
-    row.cells.push({
-      model,
-      column: parameters[columns] ?? "",
-      answers: Object.fromEntries(answers),
-      broken: Object.entries(claims).flatMap(([claim, names]) => {
-        const trace = result.properties.find((own) => own.verdict === "violated" && names.includes(own.name))?.trace;
-        return trace === undefined ? [] : [{ claim, steps: Math.max(0, (trace?.length ?? 0) - 1) }];
-      }),
-    });
-  }
-  return [...byRow.values()];
+export function cellOf({ rows, columns, claims }: Matrix, { model, parameters, result }: MatrixRun): Cell {
+  return {
+    model,
+    row: Object.fromEntries(rows.map((name) => [name, parameters[name] ?? ""])),
+    column: parameters[columns] ?? "",
+    answers: Object.fromEntries(Object.entries(claims).map(([claim, names]) => [claim, answerOf(names, result)])),
+    broken: Object.entries(claims).flatMap(([claim, names]) => {
+      const trace = result.properties.find((own) => own.verdict === "violated" && names.includes(own.name))?.trace;
+      return trace === undefined ? [] : [{ claim, steps: Math.max(0, (trace?.length ?? 0) - 1) }];
+    }),
+  };
 }
 
 function answerOf(names: readonly string[], { properties }: MatrixRun["result"]): Answer {
   const own = properties.filter(({ name }) => names.includes(name));
   if (own.some(({ verdict }) => verdict === "violated")) return "no";
-  if (own.length === 0 || own.some(({ verdict }) => verdict === "unknown" || verdict === "unreached")) return "unknown";
+  if (own.length === 0 || !names.every((wanted) => own.some(({ name }) => name === wanted))) return "lacking";
+  if (own.some(({ verdict }) => verdict === "unknown" || verdict === "unreached")) return "unknown";
   return own.some(({ isBounded }) => isBounded === true) ? "bounded" : "yes";
 }
 
-const TEXTS: { readonly [A in Answer]: string } = { yes: "yes", bounded: "yes*", no: "no", unknown: "-" };
+/** One table for each spec, from its parts. */
+export function joinTables(parts: readonly Table[]): readonly Table[] {
+  const bySpec = new Map<string, Table & { readonly cells: Cell[] }>();
+  for (const part of parts) {
+    const table = bySpec.get(part.spec) ?? { ...part, cells: [] };
+    bySpec.set(part.spec, table);
+    for (const cell of part.cells) table.cells.push(cell);
+  }
+  return [...bySpec.values()];
+}
+
+/** The rows in the order of their first models. */
+function rowsOf(all: readonly Cell[]): readonly { readonly parameters: ParameterValues; readonly cells: Cell[] }[] {
+  const byRow = new Map<string, { readonly parameters: ParameterValues; readonly cells: Cell[] }>();
+  for (const cell of all) {
+    const key = JSON.stringify(cell.row);
+    const row = byRow.get(key) ?? { parameters: cell.row, cells: [] };
+    byRow.set(key, row);
+    row.cells.push(cell);
+  }
+  return [...byRow.values()];
+}
+
+const TEXTS: { readonly [A in Answer]: string } = { yes: "yes", bounded: "yes*", no: "no", unknown: "-", lacking: "-" };
 
 /** Prints the table, and for each "no" the command that shows it. */
-export function reportMatrix(console: Console, spec: string, matrix: Matrix, runs: readonly MatrixRun[]): void {
+export function reportMatrix(console: Console, { spec, specs, matrix, cells: all }: Table): void {
   const { colors } = console;
-  const rows = matrixRows(matrix, runs);
+  const rows = rowsOf(all);
   const claims = Object.keys(matrix.claims);
   const columns = [...new Set(rows.flatMap(({ cells }) => cells.map(({ column }) => column)))];
   const wide = claims.map(() => TEXTS.bounded.length);
@@ -92,10 +118,11 @@ export function reportMatrix(console: Console, spec: string, matrix: Matrix, run
   console.report(`\nEach cell answers: ${claims.map((claim) => `${claim}?`).join(" ")}`);
   if (texts.includes("bounded")) console.report("* in all runs that the model's bounds allow to go on");
   if (texts.includes("unknown")) console.report("- not known, since the search has ended before");
+  if (texts.includes("lacking")) console.report("- not checked, since the model lacks a property of the claim");
   const broken = rows.flatMap(({ cells }) => cells.filter((cell) => cell.broken.length > 0));
   if (broken.length === 0) return;
   console.report('\nEach "no" has a run that shows it:');
-  const commands = broken.map(({ model }) => `npx quorate-check run ${model === CUSTOM ? spec : `${spec}:${model}`}`);
+  const commands = broken.map(({ model }) => commandLine(["run", model === CUSTOM ? spec : `${spec}:${model}`], specs));
   const width = longest(commands);
   for (const [index, { broken: found }] of broken.entries()) {
     const texts = found.map(({ claim, steps }) => `no ${claim} after ${steps === 1 ? "1 step" : `${steps} steps`}`);
@@ -108,10 +135,13 @@ function longest(texts: readonly string[]): number {
 }
 
 /** The table as one line of JSON. */
-export function matrixJson(spec: string, matrix: Matrix, runs: readonly MatrixRun[]): string {
-  const rows = matrixRows(matrix, runs).map(({ parameters, cells }) => ({
+export function matrixJson({ spec, matrix, cells: all }: Table): string {
+  // Scripts know only one word for a claim without an answer.
+  const known = ({ answers }: Cell): Cell["answers"] =>
+    Object.fromEntries(Object.entries(answers).map(([claim, own]) => [claim, own === "lacking" ? "unknown" : own]));
+  const rows = rowsOf(all).map(({ parameters, cells }) => ({
     ...parameters,
-    cells: Object.fromEntries(cells.map(({ column, model, answers }) => [String(column), { model, ...answers }])),
+    cells: Object.fromEntries(cells.map((cell) => [String(cell.column), { model: cell.model, ...known(cell) }])),
   }));
   return JSON.stringify({ spec, matrix: { columns: matrix.columns, claims: Object.keys(matrix.claims), rows } });
 }
