@@ -7,8 +7,16 @@ import type { Exchange } from "./exchange.ts";
 import type { CallContext, Message, ServerStream, StreamHandler, StreamMethod } from "./transport.ts";
 import type { CallOptions } from "./unary-call.ts";
 
-/** After so many messages, the rest waits for the next turn. */
+/** After so many messages of all streams together, the rest waits for the next turn. */
 const SLICE_MESSAGES = 256;
+let handledInTurn = 0;
+
+/** Counts a message. Returns whether the turn has room for another one. */
+function hasRoomInTurn(): boolean {
+  if (handledInTurn === 0) setImmediate(() => (handledInTurn = 0));
+  handledInTurn += 1;
+  return handledInTurn < SLICE_MESSAGES;
+}
 
 export class StreamCall implements ServerStream {
   readonly #exchange: Exchange;
@@ -19,7 +27,6 @@ export class StreamCall implements ServerStream {
   #waiting: Uint8Array[] = [];
   /** The same for those that came before them, the next one last. */
   #earlier: Uint8Array[] = [];
-  #handled = 0;
   #isHandling = false;
   #isPaused = false;
   #isEnded = false;
@@ -124,9 +131,8 @@ export class StreamCall implements ServerStream {
     };
     taken.then(
       () => {
-        this.#handled += 1;
-        if (this.#handled % SLICE_MESSAGES === 0) setImmediate(goOn);
-        else goOn();
+        if (hasRoomInTurn()) goOn();
+        else setImmediate(goOn);
       },
       (error: unknown) => this.finish(statusOf(error)),
     );
