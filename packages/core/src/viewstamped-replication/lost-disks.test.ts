@@ -31,6 +31,7 @@ const subject: OrderSubject<ViewstampedReplication> = {
     },
   },
   // The properties of logs don't hold while an operation is missing on a lost disk.
+  view: { ...vrOrder.view, matches: () => [] },
   watch: () => {
     let committed = 0;
     return {
