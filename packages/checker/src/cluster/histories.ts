@@ -52,6 +52,8 @@ export class Histories {
   /** By id: their part of the fingerprint. */
   lo: Int32Array = new Int32Array(16);
   hi: Int32Array = new Int32Array(16);
+  /** How often an observer that works in steps has seen an outcome with new histories. It may have needed no call for that. */
+  combined = 0;
   readonly #outcomes: Outcomes;
   readonly #observers: readonly ObserverSlot[];
   readonly #tuples = new Tuples();
@@ -136,6 +138,7 @@ export class Histories {
   #observeOne(index: number, history: number, outcome: number): number {
     const memory = this.#observed[index] as PairMap;
     const observer = this.#observers[index] as ObserverSlot;
+    if (observer.steps !== null) this.combined++;
     const added = observer.steps === null ? outcome : this.#foundIn(index, outcome);
     const known = memory.get(history, added);
     if (known !== ABSENT) return known;

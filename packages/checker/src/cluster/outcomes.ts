@@ -62,6 +62,8 @@ export class Outcomes {
   readonly events: (NodeEvent<Signature> | null)[] = [null, null];
   /** By outcome: the local state before it, see `rowOf`. */
   readonly before: number[] = [ABSENT, ABSENT];
+  /** By outcome: what has happened, see `recall`. */
+  readonly causes: number[] = [ABSENT, ABSENT];
   /** The number of actual calls of protocols' functions. */
   calls = 0;
 
@@ -169,7 +171,7 @@ export class Outcomes {
     const known = this.recall(node, local, what);
     if (known !== ABSENT) return known;
     const happening = what >= 0 ? this.receiptOf(what) : ~what;
-    const outcome = this.#compute(node, local, this.happenings.value(happening));
+    const outcome = this.#compute(node, local, what, this.happenings.value(happening));
     (this.#known[node] as RowMap).add(local, keyOf(what), outcome);
     if (what >= 0 && outcome === NOTHING_HAPPENS)
       this.ignored.add(this.rowOf(node, local), this.columns[what] as number);
@@ -186,7 +188,7 @@ export class Outcomes {
     return receipt;
   }
 
-  #compute(node: number, local: number, happening: Happening): number {
+  #compute(node: number, local: number, what: number, happening: Happening): number {
     const context = this.#contexts[node] as NodeContext;
     const before = (this.locals[node] as Table<Local>).value(local);
     const changed = change(context, before, happening);
@@ -198,6 +200,7 @@ export class Outcomes {
     if (idle && this.#order === "none") return NOTHING_HAPPENS;
     const known = (this.locals[node] as Table<Local>).value(next);
     const outcome = this.#add(node, local, next, eventOf(context.id, happening, known, released), idle);
+    this.causes[outcome] = what;
     const isTransition = happening.type !== "start" || !happening.isFirst;
     if (isTransition && this.#breaks(node, local, next)) this.records[outcome * RECORD + IS_BROKEN] = 1;
     return outcome;

@@ -11,7 +11,8 @@
 import type { ClusterSystem } from "../cluster/system.ts";
 import { ABSENT } from "../engine/pair-map.ts";
 import { RowMap } from "../engine/row-map.ts";
-import { answerTo, NO_ANSWER } from "./answers.ts";
+import type { NodeStep, TwinSteps } from "../symmetry/twin-steps.ts";
+import { answerTo } from "./answers.ts";
 import type { EquivalentLocals } from "./equivalent-locals.ts";
 import { LocalGraph } from "./local-graph.ts";
 import { Reactions } from "./reactions.ts";
@@ -36,6 +37,7 @@ export class DeadMessages {
   readonly #allowsAnswers: boolean;
   readonly #unheard: UnheardEvents;
   readonly #equivalents: EquivalentLocals | null;
+  readonly #twins: TwinSteps | null;
   readonly #reactions: Reactions;
   /** The place of each node in the last state looked at. */
   readonly #places: Int32Array;
@@ -54,8 +56,17 @@ export class DeadMessages {
   readonly #uses = new RowMap();
   readonly #senders: number[][] = [];
 
-  /** @param equivalents if local states that nothing can tell apart count as one */
-  constructor(system: ClusterSystem, allowsAnswers: boolean, equivalents: EquivalentLocals | null = null) {
+  /**
+   * @param equivalents if local states that nothing can tell apart count as one
+   * @param twins if states count as one that differ only in names
+   */
+  constructor(
+    system: ClusterSystem,
+    allowsAnswers: boolean,
+    equivalents: EquivalentLocals | null = null,
+    twins: TwinSteps | null = null,
+  ) {
+    this.#twins = twins;
     this.#system = system;
     this.#equivalents = equivalents;
     this.#reactions = equivalents?.reactions ?? new Reactions(system);
@@ -136,7 +147,7 @@ export class DeadMessages {
 
   /** The same, if equivalent local states count as one. */
   among(equivalents: EquivalentLocals): DeadMessages {
-    const merged = new DeadMessages(this.#system, this.#allowsAnswers, equivalents);
+    const merged = new DeadMessages(this.#system, this.#allowsAnswers, equivalents, this.#twins);
     merged.hearFrom(this);
     merged.catchUp();
     return merged;
@@ -205,20 +216,41 @@ export class DeadMessages {
     this.#numbers.add(row, message, number);
     const node = row % this.#nodes;
     const local = (row - node) / this.#nodes;
-    const equivalents = this.#equivalents;
-    const isIdle = (before: number, after: number): boolean =>
-      before === after || equivalents?.isIdle(node, before, after) === true;
     let all: Answers = [];
-    for (const member of equivalents?.membersOf(node, local) ?? [local]) {
-      const answer = answerTo(this.#system.outcomes, this.#reactions, node, member, message, isIdle);
-      if (answer === NO_ANSWER) continue;
-      const isQuiet =
-        answer !== null &&
-        (answer.event === null || (this.#allowsAnswers && this.#unheard.add(row, answer.event, number)));
-      all = union(all, isQuiet ? answer.messages : null);
+    for (const member of this.#equivalents?.membersOf(node, local) ?? [local]) {
+      const step = { node, local: member, what: message };
+      const answers = this.#quietAnswers(step, row, number);
+      all = union(all, answers !== null && this.#isSameInTwins(step, answers, number) ? answers : null);
     }
     this.#answersOnce.push(all);
     return number;
+  }
+
+  /** The answers to a delivery, unless it changes its node, or an observer hears of it in the local state `row`. */
+  #quietAnswers({ node, local, what }: NodeStep, row: number, number: number): Answers {
+    const isIdle = (before: number, after: number): boolean =>
+      before === after || this.#equivalents?.isIdle(node, before, after) === true;
+    const answer = answerTo(this.#system.outcomes, this.#reactions, node, local, what, isIdle);
+    if (answer === null) return null;
+    const isQuiet = answer.event === null || (this.#allowsAnswers && this.#unheard.add(row, answer.event, number));
+    return isQuiet ? answer.messages : null;
+  }
+
+  /** A message that has left the network is never delivered, so the search would not notice if it did more in a twin. */
+  #isSameInTwins(step: NodeStep, answers: readonly number[], number: number): boolean {
+    const twins = this.#twins;
+    if (twins === null) return true;
+    const formsOf = (messages: readonly number[], permutation: number): string =>
+      messages
+        .map((message) => twins.messageAfter(message, permutation))
+        .sort((a, b) => a - b)
+        .join();
+    for (let permutation = 1; permutation < twins.count; permutation++) {
+      const twin = twins.twinOf(step, permutation);
+      const others = this.#quietAnswers(twin, this.#system.outcomes.rowOf(twin.node, twin.local), number);
+      if (others === null || formsOf(others, 0) !== formsOf(answers, permutation)) return false;
+    }
+    return true;
   }
 
   /** Whether the messages that were taken for dead still are, although there are more answers to them. */

@@ -286,7 +286,7 @@ export class Reduction {
     if (reason !== null || !(system instanceof ClusterSystem)) return null;
     // An answer is a transition, though it leads nowhere. These would miss it.
     const isMissed = system.step.length > 0 || system.quiescent.length > 0 || system.deadlock === "forbidden";
-    return new DeadMessages(system, !isMissed);
+    return new DeadMessages(system, !isMissed, null, this.#symmetry?.steps ?? null);
   }
 }
 
@@ -296,7 +296,7 @@ function endingOf(
   found: Ending | null,
   full: (path: readonly number[]) => readonly number[],
 ): Ending | null {
-  if (ending === null) return null;
+  if (ending === null) return found;
   return ending.type === "limit" ? (found ?? ending) : { ...ending, path: full(ending.path) };
 }
 

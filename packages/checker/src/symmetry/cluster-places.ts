@@ -26,7 +26,7 @@ export class ClusterPlaces implements Places {
 
   /** @throws TypeError if the declaration does not fit the cluster */
   constructor(system: ClusterSystem, { interchangeable, sets = [] }: Symmetry) {
-    const { clients = {}, persistence = "synchronous", faults = {} } = system.options;
+    const { clients = {}, persistence = "synchronous", faults = {}, synchrony } = system.options;
     const { mayCrash = system.nodeNames } = faults;
     this.sets = sets;
     this.#system = system;
@@ -39,7 +39,9 @@ export class ClusterPlaces implements Places {
       for (const list of interchangeable) assertOneKind(kind, names, list);
     }
     this.permutations = new Permutations(interchangeable, (names) => {
-      return this.#keepsClients(clients, names) && mayCrash.every((node) => mayCrash.includes(names.get(node) ?? node));
+      const lengths = synchrony?.timers ?? {};
+      const keepsCrashes = mayCrash.every((node) => mayCrash.includes(names.get(node) ?? node));
+      return this.#keepsClients(clients, names) && keepsCrashes && isEqual(renamed(lengths, names), lengths);
     });
   }
 

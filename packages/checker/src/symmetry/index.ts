@@ -14,11 +14,13 @@ import { ModelPlaces } from "./model-places.ts";
 import { Orbits } from "./orbits.ts";
 import type { Places } from "./places.ts";
 import { SymmetricSystem } from "./symmetric-system.ts";
+import type { SharedChecks } from "./symmetric-system.ts";
+import { TwinSteps } from "./twin-steps.ts";
 import { Twins } from "./twins.ts";
 
 const NO_NAMES = "symmetry.interchangeable has no list of two names or more";
 const NO_EXCHANGE =
-  "a client would make other requests, or to other nodes, or other nodes could crash, whichever names are exchanged";
+  "a client would make other requests, or to other nodes, or other nodes could crash, or timers would have other lengths, whichever names are exchanged";
 
 /** Explores one state in place of all that differ only in interchangeable names. */
 export class SymmetryReduction {
@@ -29,6 +31,7 @@ export class SymmetryReduction {
   readonly #system: System;
   readonly #images: Images;
   readonly #twins: Twins;
+  readonly #shared: SharedChecks;
 
   constructor(system: System, places: Places, seed: number) {
     this.#system = system;
@@ -36,12 +39,18 @@ export class SymmetryReduction {
     this.obstacle = count > 1 ? null : hasNames ? NO_EXCHANGE : NO_NAMES;
     this.#images = new Images(places, seed);
     this.#twins = new Twins(this.#images);
+    this.#shared = { steps: system instanceof ClusterSystem ? new TwinSteps(system, this.#images) : null, fault: null };
     this.checked = this.#checked(system, new Orbits(this.#images));
   }
 
   /** Whether it has turned out to be unsound, see `Images.hasMixedEffects`. */
   get isRefuted(): boolean {
     return this.#images.hasMixedEffects;
+  }
+
+  /** The twins of nodes' steps; null for a model. */
+  get steps(): TwinSteps | null {
+    return this.#shared.steps;
   }
 
   /**
@@ -60,7 +69,7 @@ export class SymmetryReduction {
   }
 
   #checked(below: System, orbits: Orbits): System {
-    return new SymmetricSystem(below, this.#system, this.#images, orbits);
+    return new SymmetricSystem(below, this.#system, this.#images, orbits, this.#shared);
   }
 }
 

@@ -14,7 +14,7 @@ import type { Images } from "./images.ts";
 import { Orbits } from "./orbits.ts";
 import type { Twins } from "./twins.ts";
 
-type Steps = "successors" | "timeouts";
+export type Steps = "successors" | "timeouts";
 
 export class StepCheck {
   readonly #system: System;

@@ -1,5 +1,5 @@
-import type { Outcomes } from "../cluster/outcomes.ts";
 import { ClusterSystem } from "../cluster/system.ts";
+import { EverySuccessor } from "../engine/every-successor.ts";
 import type { Sink, System } from "../engine/system.ts";
 import { ModelSystem } from "../model/system.ts";
 import { Layer } from "../reductions/layer.ts";
@@ -10,14 +10,24 @@ import { namesText } from "./asymmetry.ts";
 import type { Images } from "./images.ts";
 import { Orbits } from "./orbits.ts";
 import { StepCheck } from "./step-check.ts";
+import type { Steps } from "./step-check.ts";
 import { TwinPredicates } from "./twin-predicates.ts";
+import type { TwinSteps } from "./twin-steps.ts";
 import { Twins } from "./twins.ts";
+
+/** What all searches of one state space have in common. */
+export type SharedChecks = {
+  /** Null for a model. */
+  readonly steps: TwinSteps | null;
+  /** The first difference between twins. */
+  fault: AsymmetryError | null;
+};
 
 /**
  * A system that computes the same states as the one below it, and checks on the way that the declared names are interchangeable.
  *
  * A step of a cluster's node depends on the node's local state and its input alone, and is computed once. So it is enough to
- * compare a state with its twins when a function was really called for it. An action of a model may read other parts in a twin, so
+ * compare a state with its twins when something was really computed for it. An action of a model may read other parts in a twin, so
  * each of its states is compared. Properties are evaluated in all twins of each state.
  */
 export class SymmetricSystem extends Layer<System> {
@@ -29,8 +39,9 @@ export class SymmetricSystem extends Layer<System> {
   readonly #predicates: TwinPredicates;
   /** Whether a transition may read any part of the state, as in models. */
   readonly #readsAll: boolean;
-  /** What nodes have done; null for a model. */
-  readonly #outcomes: Outcomes | null;
+  readonly #cluster: ClusterSystem | null;
+  readonly #shared: SharedChecks;
+  readonly #nowhere = new Nowhere();
   /** The numbers of all permutations but the first, which changes nothing. */
   readonly #others: readonly number[];
 
@@ -38,7 +49,7 @@ export class SymmetricSystem extends Layer<System> {
    * @param below the system `full`, or a reduced form of it
    * @param orbits finds the orbits of the states that the system emits
    */
-  constructor(below: System, full: System, images: Images, orbits: Orbits) {
+  constructor(below: System, full: System, images: Images, orbits: Orbits, shared: SharedChecks) {
     const predicates = new TwinPredicates(full, images);
     super(below, {
       always: predicates.ofAlways(below.always),
@@ -52,7 +63,8 @@ export class SymmetricSystem extends Layer<System> {
     this.#images = images;
     this.#orbits = orbits;
     this.#readsAll = full instanceof ModelSystem;
-    this.#outcomes = full instanceof ClusterSystem ? full.outcomes : null;
+    this.#cluster = full instanceof ClusterSystem ? full : null;
+    this.#shared = shared;
     this.#others = Array.from({ length: images.count - 1 }, (_, index) => index + 1);
     this.#stepCheck = new StepCheck(full, images, new Twins(images));
     this.#predicates = predicates;
@@ -68,32 +80,54 @@ export class SymmetricSystem extends Layer<System> {
   }
 
   override initial(sink: Sink): void {
+    // What was computed for it is cached, so a search that begins again would not notice it.
+    const { fault } = this.#shared;
+    if (fault !== null)
+      throw new AsymmetryError(`a first search has found that ${fault.message}`, { cause: fault.cause });
     this.#checkInitial();
     this.#orbits.beginWithout();
     this.below.initial(sink);
   }
 
   override successors(sink: Sink): void {
-    this.#orbits.begin(this.from);
-    this.#orbits.needsAll = this.#comparesAll;
-    const calls = this.#calls;
-    this.below.successors(sink);
-    if (this.#readsAll || this.#calls !== calls) this.#stepCheck.check("successors");
+    this.#expand("successors", sink);
   }
 
   override timeouts(sink: Sink): void {
-    this.#orbits.begin(this.from);
-    const calls = this.#calls;
-    this.below.timeouts(sink);
-    if (this.#calls !== calls) this.#stepCheck.check("timeouts");
+    this.#expand("timeouts", sink);
+  }
+
+  #expand(steps: Steps, sink: Sink): void {
+    try {
+      // Properties are judged in the twins of successors. Only the twins' own steps show in which order the spec keeps their sets.
+      if (this.#readsAll) this.#stepCheck.check(steps);
+      else if (this.#images.places.sets.length > 0) this.#compareIfNew(steps, this.#full, this.#nowhere);
+      this.#orbits.begin(this.from);
+      if (steps === "successors") this.#orbits.needsAll = this.#comparesAll;
+      if (this.#readsAll) this.below[steps](sink);
+      else this.#compareIfNew(steps, this.below, sink);
+    } catch (error) {
+      if (error instanceof AsymmetryError) this.#shared.fault ??= error;
+      throw error;
+    }
+  }
+
+  /** Expands the state, and compares it with its twins if anything had to be computed for that. */
+  #compareIfNew(steps: Steps, system: System, sink: Sink): void {
+    const computed = this.#computed;
+    system[steps](sink);
+    if (this.#computed !== computed) this.#stepCheck.check(steps);
+    this.#shared.steps?.check();
   }
 
   /**
-   * The number of calls so far, except for those of properties, and of what nodes have done: a crash calls no function, and a
-   * reduction has to know it in the twins too.
+   * The number of calls so far, except for those of properties, and of what nodes and observers have done: a crash calls no function,
+   * and a reduction has to know it in the twins too.
    */
-  get #calls(): number {
-    return lastCall.count - this.#predicates.calls + (this.#outcomes?.events.length ?? 0);
+  get #computed(): number {
+    const cluster = this.#cluster;
+    const done = cluster === null ? 0 : cluster.outcomes.events.length + cluster.histories.combined;
+    return lastCall.count - this.#predicates.calls + done;
   }
 
   /** The initial states have to be the same ones after each exchange. */
@@ -117,5 +151,16 @@ export class SymmetricSystem extends Layer<System> {
           `(${namesText(names)}): ${JSON.stringify(this.#full.describeState(state))}`,
       );
     }
+  }
+}
+
+/** Drops all successors. */
+class Nowhere extends EverySuccessor {
+  override isKnown(): boolean {
+    return true;
+  }
+
+  emit(): boolean {
+    return false;
   }
 }
