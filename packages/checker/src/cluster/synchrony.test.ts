@@ -235,3 +235,16 @@ test.each<[string, Options, string]>([
 ])("%s, it is refused", async (_, options, message) => {
   await expect(endings({ ann: {}, ben: {} }, options)).rejects.toThrow(message);
 });
+
+test("a goal that can never be reached is lost from the start, also if a timeout has several results", async () => {
+  const ticking = { protocol: scripted, config: { start: [set("short")], short: [set("short")] } };
+  const { properties } = await run(
+    cluster<Scripted, Record<never, never>>({
+      nodes: { ann: ticking, ben: ticking },
+      network: { order: "fifo" },
+      synchrony: { timers: { short: 2 }, since: "start" },
+      alwaysPossible: { never: () => false },
+    }),
+  );
+  expect(properties.find(({ name }) => name === "never")?.trace).toHaveLength(1);
+});

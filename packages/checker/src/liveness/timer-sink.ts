@@ -34,13 +34,15 @@ export class TimerSink implements Sink {
 
   /** Notes that a transition is possible. Returns false if it is the timeout of a timer that would change nothing. */
   allow(action: number, detail: number): boolean {
+    let first: Timer | null = null;
+    // With synchrony a timeout may have several results, since the other timers may have any time left.
     for (let index = 0; index < this.#timers.length; index++) {
       const timer = this.#timers[index] as Timer;
       if (timer.action !== action || timer.detail !== detail) continue;
       timer.isAllowed = true;
-      return timer.changes;
+      first ??= timer;
     }
-    return true;
+    return first?.changes ?? true;
   }
 
   /** The timers that only their budgets keep from changing the state. */
