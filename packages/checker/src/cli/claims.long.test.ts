@@ -52,7 +52,9 @@ test("merge prints the table of all parts, of which some lack a property", async
   const tableIn = (text: string): string | undefined => /^far +false.*after 2 steps$/ms.exec(text)?.[0];
   const whole = tableIn((await workplace.check("run", "parts.ts")).stdout);
   expect(whole).toContain("false  yes  -    yes  -\ntrue   yes  yes  no   -\n");
-  expect(whole).toContain("- not known, since the search has ended before\n- not checked, since the model lacks");
+  expect(whole).toContain(
+    "- not known: the search has ended before, or has not reached what a property is about\n- not checked, since the model lacks",
+  );
   for (const part of [1, 2, 3])
     await workplace.check("run", "parts.ts", "--shard", `${part}/3`, "--results", `${part}.json`);
   const { stdout, code } = await workplace.check("merge", "3.json", "1.json", "2.json");

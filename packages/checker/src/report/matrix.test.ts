@@ -37,7 +37,7 @@ test("each cell answers each claim, and a no names its command", () => {
     "bad    -    -    no   -",
     "\nEach cell answers: safety? end?",
     "* in all runs that the model's bounds allow to go on",
-    "- not known, since the search has ended before",
+    "- not known: the search has ended before, or has not reached what a property is about",
     '\nEach "no" has a run that shows it:',
     "  npx quorate-check run models:c  no safety after 1 step",
   ]);
@@ -92,4 +92,15 @@ test("a table names parameters that exist", () => {
   expect(() => spec({ about: "", matrix: { rows: [] } as never, build })).toThrow(
     "matrix needs rows, columns and claims",
   );
+});
+
+test("two models in one cell give the worse answers, in either order", () => {
+  const both = [
+    ran("a", ["raft", "good"], {}, { isBounded: true }),
+    ran("b", ["raft", "good"], { verdict: "violated" }, {}),
+  ];
+  for (const table of [tableOf("models", both), tableOf("models", both.toReversed())]) {
+    expect(collected((console) => reportMatrix(console, table))[1]).toBe("good   no   yes*");
+    expect(matrixJson(table)).toContain('"raft":{"model":"b","safety":"no","end":"bounded"}');
+  }
 });

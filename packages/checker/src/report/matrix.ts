@@ -1,5 +1,6 @@
 /** The verdicts of many models of one spec as a table, see `Matrix`. */
 
+import { isEqual } from "../values/equal.ts";
 import { CUSTOM } from "../catalog/settings.ts";
 import type { RunResult } from "../run.ts";
 import type { Matrix, ParameterValues, ParameterValue } from "../spec.ts";
@@ -79,9 +80,22 @@ function rowsOf(all: readonly Cell[]): readonly { readonly parameters: Parameter
     const key = JSON.stringify(cell.row);
     const row = byRow.get(key) ?? { parameters: cell.row, cells: [] };
     byRow.set(key, row);
-    row.cells.push(cell);
+    const other = row.cells.findIndex(({ column }) => column === cell.column);
+    if (other === -1) row.cells.push(cell);
+    else row.cells[other] = together(row.cells[other] as Cell, cell);
   }
   return [...byRow.values()];
+}
+
+const WORST_FIRST: readonly Answer[] = ["no", "unknown", "lacking", "bounded", "yes"];
+
+/** Models that differ only in other parameters share a cell, which has the worst of their answers. */
+function together(one: Cell, other: Cell): Cell {
+  const answers = Object.keys(one.answers).map((claim) => {
+    const worst = WORST_FIRST.find((answer) => answer === one.answers[claim] || answer === other.answers[claim]);
+    return [claim, worst ?? "unknown"] as const;
+  });
+  return { ...(one.broken.length > 0 ? one : other), answers: Object.fromEntries(answers) };
 }
 
 const TEXTS: { readonly [A in Answer]: string } = { yes: "yes", bounded: "yes*", no: "no", unknown: "-", lacking: "-" };
@@ -117,9 +131,12 @@ export function reportMatrix(console: Console, { spec, specs, matrix, cells: all
   const texts = rows.flatMap(({ cells }) => cells.flatMap(({ answers }) => Object.values(answers)));
   console.report(`\nEach cell answers: ${claims.map((claim) => `${claim}?`).join(" ")}`);
   if (texts.includes("bounded")) console.report("* in all runs that the model's bounds allow to go on");
-  if (texts.includes("unknown")) console.report("- not known, since the search has ended before");
+  if (texts.includes("unknown"))
+    console.report("- not known: the search has ended before, or has not reached what a property is about");
   if (texts.includes("lacking")) console.report("- not checked, since the model lacks a property of the claim");
-  const broken = rows.flatMap(({ cells }) => cells.filter((cell) => cell.broken.length > 0));
+  const broken = rows.flatMap(({ parameters }) => {
+    return all.filter(({ row, broken: found }) => found.length > 0 && isEqual(row, parameters));
+  });
   if (broken.length === 0) return;
   console.report('\nEach "no" has a run that shows it:');
   const commands = broken.map(({ model }) => commandLine(["run", model === CUSTOM ? spec : `${spec}:${model}`], specs));
