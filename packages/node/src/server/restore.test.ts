@@ -7,7 +7,7 @@ import { afterAll, afterEach, expect, test } from "vitest";
 import { protocolNames } from "../protocols/index.ts";
 import { raftRunnable } from "../protocols/raft.ts";
 import { openStorage } from "../storage/index.ts";
-import { lessorTermOf, storeMachine } from "../store/index.ts";
+import { isRemoved, lessorTermOf, membersOf, storeMachine } from "../store/index.ts";
 import { put } from "../store/testing/requests.ts";
 import { after } from "../store/testing/run.ts";
 import { restoreMember } from "./restore.ts";
@@ -32,6 +32,20 @@ test.each([
     const { durable } = storage;
     expect(durable?.term).toBe(restored);
     expect(lessorTermOf(storeMachine.fromChunks(durable?.snapshot?.chunks ?? []))).toBe(restored);
+  } finally {
+    await storage.close();
+  }
+});
+
+test("the members are those of the new cluster, and the former ones count as removed", async () => {
+  const former = { id: "a".repeat(16), name: "a", peerUrls: ["http://a:1"], clientUrls: [], isLearner: false };
+  const store = after({ type: "membersInit", members: [former] });
+  const { clusterId, memberId, members } = await restoreMember(store, { ...options, protocol: "raft" });
+  const identity = { clusterId, memberId };
+  const storage = await openStorage({ directory: dataDir, identity, layout: raftRunnable.layout, sync: false });
+  try {
+    const restored = storeMachine.fromChunks(storage.durable?.snapshot?.chunks ?? []);
+    expect([membersOf(restored), isRemoved(restored, former.id)]).toEqual([members, true]);
   } finally {
     await storage.close();
   }

@@ -13,9 +13,9 @@ import { encodedEntriesOf, Page } from "../pages/page.ts";
 import { loadProtocol } from "../protocols/load.ts";
 import type { Runnable } from "../protocols/index.ts";
 import { openStorage } from "../storage/index.ts";
-import { lessorTermOf, membersOf, storeMachine } from "../store/index.ts";
+import { lessorTermOf, storeMachine, withMembers } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
-import type { Member, StoreCommand } from "../store/types.ts";
+import type { Member } from "../store/types.ts";
 import { BootstrapError, foundCluster } from "./bootstrap.ts";
 import { readIdentity, writeIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
@@ -35,7 +35,7 @@ export async function restoreMember(store: StoreState, options: RestoreOptions):
     throw new BootstrapError(`${options.dataDir} belongs to a member already. Give a directory that is not there yet.`);
   }
   const identity = foundCluster(options);
-  await protocol((runnable) => write(runnable, withMembers(store, identity.members), options, identity));
+  await protocol((runnable) => write(runnable, forNewCluster(store, identity.members), options, identity));
   writeRecord(options.dataDir, newRecord("founding", sourceOf(store)));
   writeIdentity(options.dataDir, identity);
   return identity;
@@ -83,11 +83,6 @@ async function write<S extends Signature>(
 const TERM_MAX = 2 ** 32;
 
 /** The data with other members. No leader of the previous cluster is left, so terms can begin again. */
-function withMembers(store: StoreState, members: readonly Member[]): StoreState {
-  const commands: readonly StoreCommand[] = [
-    ...membersOf(store).map(({ id }): StoreCommand => ({ type: "memberRemove", id })),
-    { type: "membersInit", members },
-  ];
-  const first = lessorTermOf(store) < TERM_MAX ? store : { ...store, lessorTerm: 1 };
-  return commands.reduce((state, command) => storeMachine.apply(state, command, 0).state, first);
+function forNewCluster(store: StoreState, members: readonly Member[]): StoreState {
+  return withMembers(lessorTermOf(store) < TERM_MAX ? store : { ...store, lessorTerm: 1 }, members);
 }

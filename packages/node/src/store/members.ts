@@ -32,6 +32,12 @@ export function onMemberRemove(state: StoreState, { id }: CommandOf<"memberRemov
   return done({ ...state, members, removedMembers: [...state.removedMembers, id].sort(compareBytes) });
 }
 
+/** The store of a new cluster: all members so far count as removed. No command does this. */
+export function withMembers(state: StoreState, members: readonly Member[]): StoreState {
+  const removedMembers = [...state.removedMembers, ...state.members.map(({ id }) => id)].sort(compareBytes);
+  return { ...state, members: inOrder(members), removedMembers };
+}
+
 export function onMemberUpdate(state: StoreState, { id, peerUrls }: CommandOf<"memberUpdate">): Applied {
   const member = memberOf(state, id);
   if (member === null) return failed(state, "memberNotFound");
