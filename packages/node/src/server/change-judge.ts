@@ -3,13 +3,14 @@
 import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
 import { PeerError } from "../peers/index.ts";
+import type { ProtocolView } from "../protocols/index.ts";
 import type { MemberId, StoreCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
 import { ChangeQueue } from "./change-queue.ts";
 import type { MemberOptions } from "./member-options.ts";
 import { answers } from "./member-words.ts";
 import type { ChangeAnswer, MembershipChange, Question } from "./member-words.ts";
-import { SECOND_LOOK, verdictOn } from "./reconfiguration.ts";
+import { isInStep, SECOND_LOOK, verdictOn } from "./reconfiguration.ts";
 import type { Replication } from "./replication-types.ts";
 
 type Options = Pick<MemberOptions, "peers" | "clock" | "electionMs" | "requestTimeoutMs" | "strictReconfiguration"> & {
@@ -59,9 +60,8 @@ export class ChangeJudge {
     this.#queue.onApplied(command);
   }
 
-  /** Called for each new leader or term. */
-  onLeadership(): void {
-    this.#queue.clear();
+  onTurn(view: ProtocolView): void {
+    this.#queue.onTurn(() => isInStep(view, this.#options.replication().committedMembers));
   }
 
   async #look(change: MembershipChange): Promise<ChangeAnswer> {

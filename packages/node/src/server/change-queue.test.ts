@@ -29,14 +29,17 @@ beforeEach(() => {
 });
 
 describe("a second removal", () => {
-  test("is judged once the first is in the list", async () => {
+  test("is judged once the first is in the list and in the configuration", async () => {
     await remove("a");
     await remove("b", no);
     expect(told).toEqual([["a", "yes"]]);
     queue.onApplied({ type: "memberRemove", id: "c" });
+    queue.onTurn(() => true);
+    queue.onApplied({ type: "memberRemove", id: "a" });
+    queue.onTurn(() => false);
     await settled();
     expect(told).toHaveLength(1);
-    queue.onApplied({ type: "memberRemove", id: "a" });
+    queue.onTurn(() => true);
     await settled();
     expect(told).toEqual([
       ["a", "yes"],
@@ -58,14 +61,10 @@ describe("a second removal", () => {
     expect(told.at(-1)).toEqual(["b", "memberChanging"]);
   });
 
-  test.each<[string, () => void]>([
-    ["the first is applied", () => queue.onApplied({ type: "memberRemove", id: "a" })],
-    ["the leader has lost its place", () => queue.clear()],
-  ])("need not wait if %s", async (_, end) => {
-    await remove("a");
-    await remove("b");
-    await remove("c");
-    end();
+  test("does not wait for ever for a configuration that can't follow, and a third one waits for it", async () => {
+    for (const id of ["a", "b", "c"]) await remove(id);
+    queue.onApplied({ type: "memberRemove", id: "a" });
+    clock.advance(250);
     await settled();
     expect(told).toEqual([
       ["a", "yes"],
@@ -85,9 +84,11 @@ test("a change waits for the addition of a voter, and not of a learner", async (
   const member = { id: "d", name: "", peerUrls: [], clientUrls: [] };
   await queue.ask({ type: "addVoter" }, () => yes);
   queue.onApplied({ type: "memberAdd", member: { ...member, isLearner: true } });
+  queue.onTurn(() => true);
   await remove("a");
   expect(told).toEqual([]);
   queue.onApplied({ type: "memberAdd", member: { ...member, isLearner: false } });
+  queue.onTurn(() => true);
   await settled();
   expect(told).toEqual([["a", "yes"]]);
 });

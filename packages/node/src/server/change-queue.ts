@@ -1,6 +1,9 @@
 /**
  * Allows one addition or removal at a time. The leader judges a change by the list of members, so it must not allow a second one
  * before the first is in that list: each alone might keep a quorum, but both together none.
+ *
+ * It also waits a while for the protocol to follow, since that may bring a new leader, which would not know of a change that this one
+ * has allowed. It does not wait for ever, or a change that the protocol can't carry out could not be reverted.
  */
 
 import type { Clock } from "../shell/clock.ts";
@@ -15,15 +18,16 @@ export type ChangeQueueOptions = { readonly clock: Clock; readonly requestTimeou
 
 export class ChangeQueue {
   readonly #options: ChangeQueueOptions;
-  /** The last allowed change, until its command is applied. */
-  #allowed: { readonly change: MembershipChange; readonly cancel: () => void } | null = null;
+  /** The last allowed change. It stays if the term ends, since its command may still come. */
+  #allowed: { readonly change: MembershipChange; readonly isApplied: boolean; readonly cancel: () => void } | null =
+    null;
   readonly #waiting = new Set<() => void>();
 
   constructor(options: ChangeQueueOptions) {
     this.#options = options;
   }
 
-  /** The result of `judge` for `change`, once the previous one is in the list. */
+  /** The result of `judge` for `change`, once the previous one is over. */
   async ask(change: MembershipChange, judge: () => ChangeAnswer): Promise<ChangeAnswer> {
     const { clock, requestTimeoutMs } = this.#options;
     const until = clock.now() + requestTimeoutMs / 2;
@@ -32,18 +36,29 @@ export class ChangeQueue {
       await this.#next(until);
     }
     const answer = judge();
-    if (answer.type !== "yes") return answer;
-    this.#allowed = { change, cancel: clock.alarm(clock.now() + requestTimeoutMs, () => this.clear()) };
+    if (answer.type === "yes") this.#hold(change, false, requestTimeoutMs);
     return answer;
   }
 
   /** Called for each command, also if the store has refused it. */
   onApplied(command: StoreCommand): void {
-    if (this.#allowed !== null && carriesOut(command, this.#allowed.change)) this.clear();
+    const allowed = this.#allowed;
+    if (allowed === null || allowed.isApplied || !carriesOut(command, allowed.change)) return;
+    allowed.cancel();
+    this.#hold(allowed.change, true, this.#options.requestTimeoutMs / 4);
   }
 
-  /** Ends the current change: it is in the list, or this member does not lead any more. */
-  clear(): void {
+  /** Called after each turn. `isInStep` tells whether the protocol's configuration matches the list of members. */
+  onTurn(isInStep: () => boolean): void {
+    if (this.#allowed?.isApplied === true && isInStep()) this.#release();
+  }
+
+  #hold(change: MembershipChange, isApplied: boolean, ms: number): void {
+    const { clock } = this.#options;
+    this.#allowed = { change, isApplied, cancel: clock.alarm(clock.now() + ms, () => this.#release()) };
+  }
+
+  #release(): void {
     this.#allowed?.cancel();
     this.#allowed = null;
     for (const wake of this.#waiting) wake();

@@ -195,6 +195,17 @@ test("a leader looks again before it refuses a change, since followers count as 
   expect([await answer, followers.mock.calls.length]).toEqual([{ type: "yes" }, 2]);
 });
 
+test("a change that a leader has allowed holds up the next one also in a later term", async () => {
+  const clock = new FakeClock();
+  const { member, listener } = follower(never, { clock, followers: () => [] });
+  const ask = () => member.answer(leader, { type: "mayChange", change: { type: "addVoter" } });
+  expect(await ask()).toEqual({ type: "yes" });
+  listener?.onTurn({ ...member.view, term: 2 }, false);
+  const second = ask();
+  clock.advance(500);
+  expect(await second).toEqual({ type: "no", fault: "memberChanging" });
+});
+
 test("a member sends a snapshot without a leader, but not an empty one of a store that has not begun", async () => {
   const linearize = () => Promise.reject(new Error("There is no leader."));
   await expect(follower(never, { linearize }).member.snapshot()).rejects.toThrow("There is no leader.");

@@ -380,6 +380,7 @@ export class Member implements Backend {
         this.#noticeLeader(view);
         this.#olderCopy.onTurn(view);
         this.#membership.onTurn(view);
+        this.#changes.onTurn(view);
         if (!hasNews) return;
         for (const listener of this.#appliedListeners) listener(this.store());
       },
@@ -406,7 +407,6 @@ export class Member implements Backend {
     this.#leadership = { leader, term };
     if (leader === this.#self) this.#lessor.onElected(term);
     else this.#lessor.onDeposed();
-    this.#changes.onLeadership();
     if (before.leader === leader) return;
     this.#options.events.onLeader(leader, term);
     for (const listener of this.#leaderListeners) listener(leader);
