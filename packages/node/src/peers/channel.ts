@@ -37,7 +37,7 @@ export type ChannelOptions = {
 
 type State =
   | { readonly type: "idle" }
-  | { readonly type: "connecting"; readonly dialled: Dialled; readonly url: string }
+  | { readonly type: "connecting"; readonly dialled: Dialled; readonly url: string; readonly since: number }
   | {
       readonly type: "open";
       readonly dialled: Dialled;
@@ -49,6 +49,9 @@ type State =
   | { readonly type: "closed" };
 
 const PING = frameOf("ping", null);
+
+/** The longest wait for a connection that keeps the order, in intervals of pings. It is less than the default election timeout. */
+const CONNECTING_INTERVALS = 0.5;
 
 export class Channel {
   readonly #options: ChannelOptions;
@@ -82,9 +85,14 @@ export class Channel {
     return this.#state.type === "open";
   }
 
-  /** Whether earlier frames may still be on their way here, so that a frame on another connection could overtake them. */
+  /**
+   * Whether frames that must not overtake earlier ones belong here. If it takes long to connect, they don't any more: some protocols'
+   * heartbeats are among them.
+   */
   get isInUse(): boolean {
-    return this.isOpen || !this.#queue.isEmpty;
+    const state = this.#state;
+    if (state.type !== "connecting") return state.type === "open";
+    return !this.#queue.isEmpty && performance.now() - state.since < CONNECTING_INTERVALS * this.#options.limits.pingMs;
   }
 
   /** Whether nothing has needed this connection yet. */
@@ -250,7 +258,7 @@ export class Channel {
           this.#onEnd(error, url);
         },
       });
-      this.#state = { type: "connecting", dialled, url };
+      this.#state = { type: "connecting", dialled, url, since: performance.now() };
     } catch (error) {
       if (!(error instanceof PeerError)) throw error;
       this.#onEnd(error, url);

@@ -55,7 +55,8 @@ test("messages that take long to read are read in several turns", async () => {
 test.each(["is there", "is still to be made"])(
   "messages keep their order if the connection for long ones %s",
   async (when) => {
-    const [a, b] = [await openMember("a"), await openMember("b")];
+    const limits = { pingMs: SOON_MS };
+    const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
     acquaint(a, b);
     const long = new Uint8Array(3_000_000);
     a.peers.send(b.id, when === "is there" ? long : "short");
@@ -74,6 +75,21 @@ test.each(["is there", "is still to be made"])(
     expect(short.indexOf("heartbeat")).toBeLessThan(5);
   },
 );
+
+test("short messages don't wait for long until that connection is made, since they may be heartbeats", async () => {
+  const [a, b] = [
+    await openMember("a", { limits: { pingMs: SOON_MS } }),
+    await openMember("b", { limits: { pingMs: SOON_MS } }),
+  ];
+  acquaint(a, b);
+  await until(() => isConnected(a, b));
+  a.peers.send(b.id, new Uint8Array(3_000_000), true);
+  const later = vi.spyOn(performance, "now").mockReturnValue(performance.now() + SOON_MS);
+  a.peers.send(b.id, "heartbeat", true);
+  later.mockRestore();
+  await until(() => b.got.length === 2);
+  expect(b.got[0]?.message).toBe("heartbeat");
+});
 
 function bytesIn(message: unknown): Buffer {
   if (typeof message === "object" && message !== null && "chunk" in message && message.chunk instanceof Uint8Array) {
