@@ -25,20 +25,21 @@ test("a burst of messages is handled in order over several turns, and no more ar
   expect([handled, resumedAt]).toEqual([sent, [5_000]]);
 });
 
-test("the bursts of many streams share the room in a turn", async () => {
+test("the bursts of many streams share the room in a turn evenly", async () => {
   const nothing = (): void => undefined;
-  let handled = 0;
-  const message = (): Promise<void> => Promise.resolve(void (handled += 1));
-  const method: StreamMethod = {
-    kind: "stream",
-    open: () => ({ message, end: nothing, drained: nothing, closed: nothing }),
-  };
+  const handled: number[] = [];
   for (let stream = 0; stream < 50; stream++) {
+    const message = (): Promise<void> => Promise.resolve(void handled.push(stream));
+    const method: StreamMethod = {
+      kind: "stream",
+      open: () => ({ message, end: nothing, drained: nothing, closed: nothing }),
+    };
     const exchange = { pause: nothing, resume: nothing } as Exchange;
     void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, nothing);
     for (let at = 0; at < 200; at++) exchange.listener?.message(Uint8Array.of(0));
   }
   await new Promise((resolve) => setImmediate(resolve));
-  expect(handled).toBeLessThan(1_000);
-  await expect.poll(() => handled, { timeout: 60_000 }).toBe(10_000);
+  expect(handled.length).toBeLessThan(1_000);
+  await expect.poll(() => handled.length, { timeout: 60_000 }).toBe(10_000);
+  expect(handled.slice(0, 5_000).filter((stream) => stream === 49).length).toBeGreaterThan(80);
 });

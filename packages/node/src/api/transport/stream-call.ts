@@ -9,13 +9,22 @@ import type { CallOptions } from "./unary-call.ts";
 
 /** After so many messages of all streams together, the rest waits for the next turn. */
 const SLICE_MESSAGES = 256;
-let handledInTurn = 0;
 
-/** Counts a message. Returns whether the turn has room for another one. */
-function hasRoomInTurn(): boolean {
-  if (handledInTurn === 0) setImmediate(() => (handledInTurn = 0));
-  handledInTurn += 1;
-  return handledInTurn < SLICE_MESSAGES;
+/** The messages of each stream in this turn, and the number of streams in the last one. */
+const handledInTurn = new Map<StreamCall, number>();
+let streamsBefore = 0;
+
+/** Counts a message. Returns whether the stream's share of the turn has room for another one. */
+function hasRoomInTurn(stream: StreamCall): boolean {
+  if (handledInTurn.size === 0) setImmediate(endTurn);
+  const handled = (handledInTurn.get(stream) ?? 0) + 1;
+  handledInTurn.set(stream, handled);
+  return handled * Math.max(streamsBefore, handledInTurn.size) < SLICE_MESSAGES;
+}
+
+function endTurn(): void {
+  streamsBefore = handledInTurn.size;
+  handledInTurn.clear();
 }
 
 export class StreamCall implements ServerStream {
@@ -131,7 +140,7 @@ export class StreamCall implements ServerStream {
     };
     taken.then(
       () => {
-        if (hasRoomInTurn()) goOn();
+        if (hasRoomInTurn(this)) goOn();
         else setImmediate(goOn);
       },
       (error: unknown) => this.finish(statusOf(error)),
