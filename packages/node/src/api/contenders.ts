@@ -34,19 +34,18 @@ export class Contenders {
     this.#keys = { key: `${name}/`, rangeEnd: `${name}0` };
   }
 
-  /** Adds a key for the lease, or finds the one that it has. */
+  /** Adds a key for the lease, or writes the one that it has again. That tells earlier calls with the same lease of this one. */
   async join(lease: LeaseId, value: Bytes, requestBytes: number): Promise<KeyValue> {
     const key = this.#keys.key + BigInt(lease).toString(16);
-    const txn: TxnOp = {
-      type: "txn",
-      compare: [{ key, rangeEnd: "", target: "create", result: "equal", revision: 0 }],
-      success: [putOf(key, value, lease)],
-      failure: [{ ...FIRST, key, rangeEnd: "" }],
-    };
-    const { value: result, revision } = await this.#member.propose(txn, requestBytes);
-    const [response] = resultOf(result, "txn").responses;
-    const found = response?.type === "range" ? response.kvs[0] : undefined;
-    return found ?? { key, value, lease, createRevision: revision, modRevision: revision, version: 1 };
+    const success = [putOf(key, value, lease), { ...FIRST, key, rangeEnd: "" }];
+    const { value: result } = await this.#member.propose(
+      { type: "txn", compare: [], success, failure: [] },
+      requestBytes,
+    );
+    const [, response] = resultOf(result, "txn").responses;
+    const written = response?.type === "range" ? response.kvs[0] : undefined;
+    if (written === undefined) throw new Error("A key that was just written is missing.");
+    return written;
   }
 
   /** The oldest contender. */
@@ -55,27 +54,24 @@ export class Contenders {
   }
 
   /**
-   * Waits until no key is older than `place`. Resolves with false if that has ended with its lease by then. Deletes it if the client
-   * does not wait so long, or the member stops. But the oldest key is never deleted: a repeated call of the client has the same one,
-   * and may have got the lock.
+   * Waits until no key is older than `joined`. Resolves with false if that has ended with its lease by then. Leaves if the client
+   * does not wait so long, or the member stops.
    */
-  async untilFirst(place: Place, client: UnaryContext): Promise<boolean> {
+  async untilFirst(joined: KeyValue, client: UnaryContext): Promise<boolean> {
     const member = this.#member;
     let wake = (): void => undefined;
     client.onClosed(() => wake());
-    for (let hasWaited = false; ; hasWaited = true) {
+    let hasWaited = false;
+    while (!client.isOver && !member.isStopping) {
       const revision = revisionOf(member.backend.store());
-      const maxCreateRevision = place.createRevision - 1;
+      const maxCreateRevision = joined.createRevision - 1;
       const before = this.#find({ ...FIRST, ...this.#keys, sortOrder: "descend", maxCreateRevision });
       if (before === null) {
-        // This member may be catching up, and the lease may have ended long ago.
-        if (hasWaited) await member.backend.linearize();
-        return this.#isThere(place);
-      }
-      if (client.isOver || member.isStopping) {
-        await this.#leave(place, before);
-        if (this.#isThere(place)) continue;
-        return fail(member.isStopping ? MEMBER_FAULTS.stopped : { code: CODE.cancelled, message: "context canceled" });
+        if (!hasWaited) return this.#isThere(joined);
+        hasWaited = false;
+        // This member may be catching up, and the lease may have ended long ago. Without a leader, what it knows has to do.
+        await member.backend.linearize().catch(() => undefined);
+        continue;
       }
       const woken = new Promise<void>((resolve) => {
         wake = resolve;
@@ -84,14 +80,26 @@ export class Contenders {
       const ends = [this.onChange(before, revision, () => wake()), member.onStop(() => wake())];
       await woken;
       for (const end of ends) end();
+      hasWaited = true;
     }
+    await member.propose(this.#leaving(joined), 0);
+    return fail(member.isStopping ? MEMBER_FAULTS.stopped : { code: CODE.cancelled, message: "context canceled" });
   }
 
-  /** Deletes the key if `before` is still there. */
-  async #leave(place: Place, before: Place): Promise<void> {
-    const deletion = { type: "deleteRange", key: place.key, rangeEnd: "", prevKv: false } as const;
-    const compare = [place, before].map(isStillThere);
-    await this.#member.propose({ type: "txn", compare, success: [deletion], failure: [] }, 0);
+  /**
+   * Deletes the key, unless another call with the same lease may have got the lock: a later one, which has written the key again, or
+   * an earlier one, if the key is the oldest.
+   */
+  #leaving({ key, createRevision, modRevision }: KeyValue): TxnOp {
+    const unlessWritten: TxnOp = {
+      type: "txn",
+      compare: [{ key, rangeEnd: "", target: "mod", result: "equal", revision: modRevision }],
+      success: [{ type: "deleteRange", key, rangeEnd: "", prevKv: false }],
+      failure: [],
+    };
+    if (createRevision === modRevision) return unlessWritten;
+    const isOldest = { ...this.#keys, target: "create", result: "greater", revision: createRevision - 1 } as const;
+    return { type: "txn", compare: [isOldest], success: [], failure: [unlessWritten] };
   }
 
   #isThere({ key, createRevision }: Place): boolean {
@@ -128,20 +136,16 @@ export function putOf(key: Bytes, value: Bytes, lease: LeaseId): TxnOp["success"
   return { type: "put", key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false };
 }
 
-function isStillThere({ key, createRevision }: Place): TxnOp["compare"][number] {
-  return { key, rangeEnd: "", target: "create", result: "equal", revision: createRevision };
-}
-
 /** Carries out `op` if the key is still the same contender's. Resolves with whether it was. */
 export async function changeIfThere(
   member: ApiMember,
-  place: Place,
+  { key, createRevision }: Place,
   op: TxnOp["success"][number],
   requestBytes = 0,
 ): Promise<boolean> {
   // Otherwise a missing key would count as the contender's.
-  if (place.createRevision <= 0) return false;
-  const compare = [isStillThere(place)];
+  if (createRevision <= 0) return false;
+  const compare = [{ key, rangeEnd: "", target: "create", result: "equal", revision: createRevision }] as const;
   const { value } = await member.propose({ type: "txn", compare, success: [op], failure: [] }, requestBytes);
   return resultOf(value, "txn").succeeded;
 }

@@ -1,8 +1,8 @@
 /** The services Lock and Election, through the JSON gateway. The expected answers are those of etcd 3.4.23. */
 
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { leaseOf } from "../../store/index.ts";
-import { del } from "../../store/testing/requests.ts";
+import { del, put } from "../../store/testing/requests.ts";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
 import { ask, lines, open } from "../testing/web.ts";
@@ -37,13 +37,14 @@ const waiting = (count: number): Promise<void> => expect.poll(() => served.watch
 
 test("a lock goes from one client to the next in line", async () => {
   expect(await lock(10)).toMatchObject({ status: 200, header: header(2), key: encoded("job/a") });
-  expect(await lock(10)).toMatchObject({ status: 200, header: header(2), key: encoded("job/a") });
+  // Unlike etcd, a repeated call writes its key again.
+  expect(await lock(10)).toMatchObject({ status: 200, header: header(3), key: encoded("job/a") });
   const order: string[] = [];
   const second = lock(11).then((answer) => [order.push("second"), answer]);
   await waiting(1);
   const third = lock(12).then((answer) => [order.push("third"), answer]);
   await waiting(2);
-  expect(await call("lock/unlock", { key: encoded("job/a") })).toMatchObject({ status: 200, header: header(5) });
+  expect(await call("lock/unlock", { key: encoded("job/a") })).toMatchObject({ status: 200, header: header(6) });
   expect((await second)[1]).toMatchObject({ key: encoded("job/b") });
   expect(order).toEqual(["second"]);
   // A lock is free when its lease ends.
@@ -66,23 +67,63 @@ test("a client that waits no longer loses its place", async () => {
   await expect.poll(async () => call("kv/range", { key: encoded("job/c") })).not.toHaveProperty("kvs");
 });
 
-test("a call that was given up does not delete the key with which a repeated call has got the lock", async () => {
+describe("a call that is given up", () => {
+  const keys = (): unknown => leaseOf(served.backend.store(), "11")?.keys;
+
+  /** Gives up a call whose command is still on its way, lets `between` happen, and then lets the command arrive. */
+  async function giveUp(between: () => Promise<unknown>): Promise<void> {
+    const proposed = vi.spyOn(served.backend, "propose");
+    let arrive = (): void => undefined;
+    served.backend.gate = new Promise((resolve) => (arrive = resolve));
+    const headers = { "Grpc-Timeout": "10m" };
+    await ask(served.address, "/v3/lock/lock", JSON.stringify({ name, lease: 11 }), { headers });
+    await expect.poll(() => served.backend.waiting).toBe(1);
+    served.backend.gate = null;
+    await between();
+    const before = proposed.mock.calls.length;
+    arrive();
+    await expect.poll(() => proposed.mock.settledResults[before]?.type).toBe("fulfilled");
+  }
+
+  test("frees a lock that nobody was told of", async () => {
+    await giveUp(() => Promise.resolve());
+    expect(keys()).toEqual([]);
+  });
+
+  test("does not free one that its repetition has got before", async () => {
+    await giveUp(() => lock(11));
+    expect(keys()).toEqual(["job/b"]);
+  });
+
+  test("leaves the line, though an earlier call has made its key", async () => {
+    await lock(10);
+    served.backend.apply([{ ...put("job/b", ""), lease: "11" }]);
+    await giveUp(() => Promise.resolve());
+    expect(keys()).toEqual([]);
+  });
+
+  test("does not take the place of a later call with the same lease", async () => {
+    await lock(10);
+    const [request, answered] = open(served.address, "/v3/lock/lock");
+    answered.catch(() => undefined);
+    request.end(JSON.stringify({ name, lease: 11 }));
+    await waiting(1);
+    const repeated = lock(11);
+    await waiting(2);
+    request.destroy();
+    await waiting(1);
+    served.backend.apply([del("job/a")]);
+    expect(await repeated).toMatchObject({ status: 200, key: encoded("job/b") });
+  });
+});
+
+test("a client gets the lock at a member that can't ask its leader just then", async () => {
   await lock(10);
-  const [request, answered] = open(served.address, "/v3/lock/lock");
-  answered.catch(() => undefined);
-  request.end(JSON.stringify({ name, lease: 11 }));
+  const second = lock(11);
   await waiting(1);
-  const repeated = lock(11);
-  await waiting(2);
-  let arrive = (): void => undefined;
-  served.backend.gate = new Promise((resolve) => (arrive = resolve));
-  request.destroy();
-  await expect.poll(() => served.backend.waiting).toBe(1);
+  served.backend.fault = "noLeader";
   served.backend.apply([del("job/a")]);
-  expect(await repeated).toMatchObject({ status: 200, key: encoded("job/b") });
-  arrive();
-  await expect.poll(() => served.backend.waiting).toBe(0);
-  expect(leaseOf(served.backend.store(), "11")?.keys).toEqual(["job/b"]);
+  expect(await second).toMatchObject({ status: 200 });
 });
 
 test("a member that catches up does not give the lock to a client whose lease has ended since", async () => {
