@@ -168,6 +168,29 @@ describe("with other reductions, after the first search in full", () => {
   });
 });
 
+describe("a node that compares sorted sets is not called with others", () => {
+  const all = ["ada", "bob", "cyn"];
+  const symmetry = { interchangeable: [all], sets: ["votes"] };
+  const go = { type: "go", votes: all };
+  const isSorted = (body: { readonly type: string }): boolean => isEqual(body, go);
+  const voter = (self: string) =>
+    node((input) => {
+      if (input.type === "receive") return { n: isSorted(input.message) ? 1 : 2 };
+      if (input.type !== "request" || !isSorted(input.request)) return {};
+      const others = all.filter((name) => name !== self).map(nodeId);
+      return { effects: others.map((to) => ({ type: "send", to, message: go, after: "now" })) };
+    });
+
+  test.each(["none", "fifo"] as const)("in requests, and in messages with the order %s", async (order) => {
+    const nodes = Object.fromEntries(all.map((name) => [name, voter(name)]));
+    const clients = { client: { to: all.map(nodeId), requests: [go] } };
+    const { failure, verdict } = await run(cluster({ nodes, clients, symmetry, network: { order } }), {
+      reduce: "symmetry",
+    });
+    expect([failure?.error.message, verdict]).toEqual([undefined, "holds"]);
+  });
+});
+
 describe("properties see a twin's sets in the order that the spec gives them", () => {
   const both = ["ada", "bob"];
   const voter = node(() => ({ votes: both }));

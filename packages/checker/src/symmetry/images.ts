@@ -90,6 +90,11 @@ export class Images {
     return known < 0 && this.isOfImage ? -known - 1 : this.#meet(place, value);
   }
 
+  /** Whether the spec makes a value as it is here, see `areFound`. */
+  isFound(place: number, value: number): boolean {
+    return (this.at(place).formOf[value] ?? 0) > 0;
+  }
+
   /** A value with this form. */
   valueOf(place: number, form: number): number {
     return (this.at(place).valueOf[form] as number) - 1;
@@ -162,8 +167,7 @@ export class Images {
   areFound({ words, at, length }: Cursor): boolean {
     const { slots } = this.places;
     for (let word = 0; word < length; word++) {
-      const value = words[at + word] as number;
-      if (((this.#ofPlace[Math.min(word, slots)] as PlaceImages).formOf[value] ?? 0) <= 0) return false;
+      if (!this.isFound(Math.min(word, slots), words[at + word] as number)) return false;
     }
     return true;
   }

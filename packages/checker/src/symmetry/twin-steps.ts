@@ -8,6 +8,8 @@ import { networkOf } from "../cluster/cluster.ts";
 import { IS_BROKEN, NEXT, NOTHING_HAPPENS, RECORD, SENDS_FROM, SENDS_TO } from "../cluster/outcomes.ts";
 import type { Outcomes } from "../cluster/outcomes.ts";
 import type { ClusterSystem } from "../cluster/system.ts";
+import { ABSENT } from "../engine/pair-map.ts";
+import { RowMap } from "../engine/row-map.ts";
 import { encode } from "../values/encode.ts";
 import { AsymmetryError } from "./asymmetry-error.ts";
 import { namesText } from "./asymmetry.ts";
@@ -23,9 +25,13 @@ export class TwinSteps {
   readonly #outcomes: Outcomes;
   readonly #images: Images;
   readonly #isFifo: boolean;
-  /** The first outcome that has not been looked at, and later ones that were compared as twins of others. */
+  /** The first outcome that has not been looked at. */
   #next: number = NOTHING_HAPPENS + 1;
-  readonly #compared = new Set<number>();
+  /** The earlier ones, by the forms of their local states and of what has happened. */
+  readonly #known = new RowMap();
+  /** By happening and permutation: the number of its form. */
+  readonly #happenings: (readonly number[])[] = [];
+  readonly #happeningForms = new Map<string, number>();
 
   constructor(system: ClusterSystem, images: Images) {
     this.#system = system;
@@ -39,18 +45,14 @@ export class TwinSteps {
     return this.#images.count;
   }
 
-  /** The step after a permutation. */
+  /** The delivery of a message after a permutation. Its sets may have another order than the spec would give them. */
   twinOf({ node, local, what }: NodeStep, permutation: number): NodeStep {
-    const { happenings } = this.#outcomes;
-    const names = this.#names(permutation);
-    const twin = this.#images.places.placeAfter(node, names);
+    const images = this.#images;
+    const twin = images.places.placeAfter(node, this.#names(permutation));
     return {
       node: twin,
-      local: this.#images.valueOf(twin, this.#formAfter(node, local, permutation)),
-      what:
-        what >= 0
-          ? this.#images.valueOf(this.#images.places.slots, this.messageAfter(what, permutation))
-          : ~happenings.intern(renamed(happenings.value(~what), names)),
+      local: images.valueOf(twin, this.#formAfter(node, local, permutation)),
+      what: images.valueOf(images.places.slots, this.messageAfter(what, permutation)),
     };
   }
 
@@ -59,37 +61,70 @@ export class TwinSteps {
     return this.#formAfter(this.#images.places.slots, message, permutation);
   }
 
-  /** Compares the outcomes that were computed since the last call. @throws AsymmetryError */
+  /**
+   * Compares the outcomes that were computed since the last call with those of their twins that are known. The others follow when
+   * the twins of states are expanded: only there do inputs have their sets in the spec's order.
+   *
+   * @throws AsymmetryError
+   */
   check(): void {
     const outcomes = this.#outcomes;
     for (; this.#next < outcomes.events.length; this.#next++) {
       const outcome = this.#next;
-      if (this.#compared.delete(outcome)) continue;
       const row = outcomes.before[outcome] as number;
       const node = row % outcomes.nodes;
       const step = { node, local: (row - node) / outcomes.nodes, what: outcomes.causes[outcome] as number };
-      for (let permutation = 1; permutation < this.count; permutation++) this.#compare(step, outcome, permutation);
+      this.#noteRestart(step, outcome);
+      const own = this.#placeOf(step, 0);
+      if (this.#known.get(own.row, own.column) === ABSENT) this.#known.add(own.row, own.column, outcome);
+      for (let permutation = 1; permutation < this.count; permutation++) {
+        const place = this.#placeOf(step, permutation);
+        const twin = this.#known.get(place.row, place.column);
+        if (twin === ABSENT) continue;
+        this.#compare(outcome, twin, permutation);
+        // That one was compared with all earlier ones.
+        if (twin !== outcome) break;
+      }
     }
   }
 
-  #compare(step: NodeStep, outcome: number, permutation: number): void {
-    const { node, local, what } = this.twinOf(step, permutation);
-    const twin = what >= 0 ? this.#outcomes.receive(node, local, what) : this.#outcomes.happen(node, local, ~what);
-    if (twin > outcome) this.#compared.add(twin);
-    const isSame =
-      twin > NOTHING_HAPPENS && this.#keyOf(node, twin, 0) === this.#keyOf(step.node, outcome, permutation);
-    if (isSame) return;
-    const [own, other] = [outcome, twin].map((of) => this.#outcomes.events[of] ?? null);
+  /** A node that restarts at once is never down in an expanded state, so only its outcome shows the order of its sets afterwards. */
+  #noteRestart({ node, local }: NodeStep, outcome: number): void {
+    if (this.#outcomes.events[outcome]?.type !== "start" || !this.#images.isFound(node, local)) return;
+    this.#images.form(node, this.#outcomes.records[outcome * RECORD + NEXT] as number);
+  }
+
+  /** Where a step is in `#known` after a permutation. */
+  #placeOf({ node, local, what }: NodeStep, permutation: number): { readonly row: number; readonly column: number } {
+    const twin = this.#images.places.placeAfter(node, this.#names(permutation));
+    const column =
+      what >= 0 ? 2 * this.messageAfter(what, permutation) : 2 * this.#happeningAfter(~what, permutation) + 1;
+    return { row: this.#outcomes.rowOf(twin, this.#formAfter(node, local, permutation)), column };
+  }
+
+  #happeningAfter(happening: number, permutation: number): number {
+    const { places } = this.#images;
+    const forms = (this.#happenings[happening] ??= places.permutations.all.map((names) => {
+      const form = encode(places.inOrder(places.slots, renamed(this.#outcomes.happenings.value(happening), names)));
+      if (!this.#happeningForms.has(form)) this.#happeningForms.set(form, this.#happeningForms.size);
+      return this.#happeningForms.get(form) as number;
+    }));
+    return forms[permutation] as number;
+  }
+
+  #compare(outcome: number, twin: number, permutation: number): void {
+    if (this.#keyOf(outcome, permutation) === this.#keyOf(twin, 0)) return;
+    const [own, other] = [outcome, twin].map((of) => encode(this.#outcomes.events[of] ?? null));
     throw new AsymmetryError(
       `symmetry declares names as interchangeable, but they are not (${namesText(this.#names(permutation))}). A node's next state, ` +
-        `its messages that can arrive, or its timers differ.\nOne step:\n  ${encode(own)}\nWith exchanged names:\n  ` +
-        (other === null ? "nothing happens" : encode(other)),
+        `its messages that can arrive, or its timers differ.\nOne step:\n  ${own}\nWith exchanged names:\n  ${other}`,
     );
   }
 
   /** All that the search uses of an outcome, after a permutation. Observers are compared in states. */
-  #keyOf(node: number, outcome: number, permutation: number): string {
-    const { records, sends, receivers } = this.#outcomes;
+  #keyOf(outcome: number, permutation: number): string {
+    const { records, sends, receivers, before, nodes } = this.#outcomes;
+    const node = (before[outcome] as number) % nodes;
     const at = outcome * RECORD;
     const names = this.#names(permutation);
     const sent = sends.slice(records[at + SENDS_FROM], records[at + SENDS_TO]).map((message) => {
