@@ -5,6 +5,7 @@
  * Source: etcd, `client/v3/concurrency`.
  */
 
+import { setTimeout } from "node:timers/promises";
 import { range, revisionOf } from "../store/index.ts";
 import type { Bytes, KeyRange, KeyValue, LeaseId, RangeOp, TxnOp } from "../store/types.ts";
 import { fail, MEMBER_FAULTS } from "./errors.ts";
@@ -68,9 +69,8 @@ export class Contenders {
       const before = this.#find({ ...FIRST, ...this.#keys, sortOrder: "descend", maxCreateRevision });
       if (before === null) {
         if (!hasWaited) return this.#isThere(joined);
-        hasWaited = false;
-        // This member may be catching up, and the lease may have ended long ago. Without a leader, what it knows has to do.
-        await member.backend.linearize().catch(() => undefined);
+        // This member may be catching up or cut off, and the lease may have ended long ago.
+        hasWaited = !(await this.#catchUp());
         continue;
       }
       const woken = new Promise<void>((resolve) => {
@@ -84,6 +84,17 @@ export class Contenders {
     }
     await member.propose(this.#leaving(joined), 0);
     return fail(member.isStopping ? MEMBER_FAULTS.stopped : { code: CODE.cancelled, message: "context canceled" });
+  }
+
+  /** Resolves with false, after a pause, if no leader confirms what this member knows. */
+  async #catchUp(): Promise<boolean> {
+    try {
+      await this.#member.backend.linearize();
+      return true;
+    } catch {
+      await setTimeout(this.#member.limits.electionMs / 10);
+      return false;
+    }
   }
 
   /**

@@ -117,13 +117,20 @@ describe("a call that is given up", () => {
   });
 });
 
-test("a client gets the lock at a member that can't ask its leader just then", async () => {
+test.each([
+  ["lives", { status: 200 }],
+  ["has ended since", { error: "mutex: session is expired" }],
+])("a member that can't ask its leader lets a client wait, whose lease %s", async (lease, answer) => {
   await lock(10);
   const second = lock(11);
   await waiting(1);
+  const asked = vi.spyOn(served.backend, "linearize");
   served.backend.fault = "noLeader";
   served.backend.apply([del("job/a")]);
-  expect(await second).toMatchObject({ status: 200 });
+  await expect.poll(() => asked.mock.calls.length).toBeGreaterThan(1);
+  if (lease !== "lives") served.backend.apply([{ type: "leaseRevoke", id: "11" }]);
+  served.backend.fault = null;
+  expect(await second).toMatchObject(answer);
 });
 
 test("a member that catches up does not give the lock to a client whose lease has ended since", async () => {
