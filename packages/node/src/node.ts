@@ -220,6 +220,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     tls: given.peerTls,
     introduction: admission,
     features: [ENCODED_PAGES],
+    limits: { orderWaitMs: options.electionMs / 3 },
     onMessage: (from, message) => {
       if (admission.isAdmitted) member?.receive(from, message);
     },

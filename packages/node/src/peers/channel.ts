@@ -50,9 +50,6 @@ type State =
 
 const PING = frameOf("ping", null);
 
-/** The longest wait for a connection that keeps the order, in intervals of pings. It is less than the default election timeout. */
-const CONNECTING_INTERVALS = 0.5;
-
 export class Channel {
   readonly #options: ChannelOptions;
   readonly #queue = new SendQueue();
@@ -92,7 +89,7 @@ export class Channel {
   get isInUse(): boolean {
     const state = this.#state;
     if (state.type !== "connecting") return state.type === "open";
-    return !this.#queue.isEmpty && performance.now() - state.since < CONNECTING_INTERVALS * this.#options.limits.pingMs;
+    return !this.#queue.isEmpty && performance.now() - state.since < this.#options.limits.orderWaitMs;
   }
 
   /** Whether nothing has needed this connection yet. */

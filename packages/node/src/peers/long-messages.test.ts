@@ -55,7 +55,7 @@ test("messages that take long to read are read in several turns", async () => {
 test.each(["is there", "is still to be made"])(
   "messages keep their order if the connection for long ones %s",
   async (when) => {
-    const limits = { pingMs: SOON_MS };
+    const limits = { pingMs: SOON_MS, orderWaitMs: SOON_MS };
     const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
     acquaint(a, b);
     const long = new Uint8Array(3_000_000);
@@ -78,8 +78,8 @@ test.each(["is there", "is still to be made"])(
 
 test("short messages don't wait for long until that connection is made, since they may be heartbeats", async () => {
   const [a, b] = [
-    await openMember("a", { limits: { pingMs: SOON_MS } }),
-    await openMember("b", { limits: { pingMs: SOON_MS } }),
+    await openMember("a", { limits: { pingMs: SOON_MS, orderWaitMs: SOON_MS } }),
+    await openMember("b", { limits: { pingMs: SOON_MS, orderWaitMs: SOON_MS } }),
   ];
   acquaint(a, b);
   await until(() => isConnected(a, b));

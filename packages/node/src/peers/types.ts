@@ -18,6 +18,8 @@ export type PeerLimits = {
   readonly strangerFrameMax: number;
   /** From this size on, a message uses the second connection to its peer. */
   readonly bulkMin: number;
+  /** While that connection is made, shorter messages wait so long to keep their order. Some are heartbeats. */
+  readonly orderWaitMs: number;
   /** The maximum size of the queue for one connection; further messages are dropped. */
   readonly queueMax: number;
   /** The same while the connection is not there, unless it is being made and the other one is open. */
@@ -43,6 +45,7 @@ export const peerLimits: PeerLimits = {
   frameMax: 64 * 1024 * 1024,
   strangerFrameMax: 64 * 1024,
   bulkMin: 64 * 1024,
+  orderWaitMs: 300,
   queueMax: 64 * 1024 * 1024,
   offlineQueueMax: 1024 * 1024,
   connectionsMax: 1_024,
