@@ -18,7 +18,10 @@ async function printed(words: readonly string[]): Promise<readonly string[]> {
     const all = [CHECK, ...words, "--specs", fileURLToPath(new URL("specs", ROOT))];
     return await new Promise((resolve) => {
       // A violation that the page expects may have an exit code of its own.
-      execFile(process.execPath, all, { cwd: folder, maxBuffer: 2 ** 26 }, (_, output) => resolve(output.split("\n")));
+      execFile(process.execPath, all, { cwd: folder, maxBuffer: 2 ** 26 }, (_, output) => {
+        // In a clone, the commands that it prints need not name the folder.
+        resolve(output.replaceAll(/ --specs ('[^']*'|\S+)/g, "").split("\n"));
+      });
     });
   } finally {
     rmSync(folder, { recursive: true });

@@ -3,6 +3,7 @@
 import { afterEach, describe, expect, test } from "vitest";
 import type { RunningNode } from "./node.ts";
 import type { Member } from "./server/member.ts";
+import { freePorts } from "./free-ports.ts";
 import { RemovedError } from "./server/removed.ts";
 import { restoreMember } from "./server/restore.ts";
 import { readSnapshotFile, SnapshotFileError } from "./server/snapshot-reader.ts";
@@ -212,15 +213,21 @@ describe("members", () => {
     await follows(await cluster.run(away), memberId);
   });
 
-  test("two members added to a single one at the same time are first learners, and then all three vote", async () => {
+  test("two members that get into the list of a single one together are first learners, and then all three vote", async () => {
     cluster = await LocalCluster.start(1);
     const { member } = cluster.node(await cluster.leader());
     await cluster.prepare("m2");
     const { initialCluster } = await cluster.prepare("m3");
-    const added = initialCluster.slice(1).map(({ peerUrls }) => member.addMember(peerUrls, false));
+    // One leader would refuse the second, but two may each have allowed one.
+    const added = initialCluster.slice(1).map(({ peerUrls }, at) => {
+      const id = String(at + 2).repeat(16);
+      return member.propose({
+        type: "memberAdd",
+        member: { id, name: "", peerUrls, clientUrls: [], isLearner: false },
+      });
+    });
     await cluster.until("both are in the list", () => membersOf(member.store()).length === 3);
     await Promise.all(["m2", "m3"].map((name) => cluster.run(name, { initialCluster })));
-    // A single member answers before the others run.
     expect(await Promise.all(added)).toMatchObject([{ ok: true }, { ok: true }]);
     await cluster.until("all three vote", () => member.view.voters.length === 3 && member.view.isSettled);
     // The change of the voters is an entry too, and the last one.
@@ -228,6 +235,17 @@ describe("members", () => {
     expect(appliedIndex).toBe(index);
     await cluster.stop("m1");
     await cluster.write(await cluster.leader(), "key", "without the first");
+  });
+
+  test("of two additions at once that would lose the quorum together, one is refused", async () => {
+    cluster = await LocalCluster.start(2);
+    const { member } = cluster.node(await cluster.leader());
+    await cluster.eventually("one is added", async () => {
+      const urls = (await freePorts(2)).map((port) => [`http://127.0.0.1:${port}`]);
+      await Promise.allSettled(urls.map((peerUrls) => member.addMember(peerUrls, false)));
+      return membersOf(member.store()).length > 2;
+    });
+    expect(membersOf(member.store())).toHaveLength(3);
   });
 
   test("a change that would leave the cluster without a quorum is refused", async () => {
