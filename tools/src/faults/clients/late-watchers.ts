@@ -145,6 +145,8 @@ export class LateWatchers implements Workload {
       keys,
       from,
       ({ ended, events, progress: reported }) => {
+        // A stream without watchers answers a request for progress at once, as in etcd.
+        if (isOver) return;
         heard = performance.now();
         for (const event of events) seen.push(event);
         reached = Math.max(reached, reported);
