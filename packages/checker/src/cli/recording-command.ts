@@ -130,7 +130,7 @@ function report(console: Console, protocol: string, result: RecordingResult): vo
   }
 }
 
-/** The last sentence if there is no error. It claims only what was checked. */
+/** The last sentence of a check without errors. It claims only what was checked. */
 function successText({ notes, properties, skipped }: RecordingResult): string {
   const share = (checked: number, unchecked: number): string =>
     unchecked === 0 ? "all" : `${count(checked)} of ${count(checked + unchecked)}`;

@@ -16,8 +16,8 @@ export type RecordingProgress = { readonly steps: number; readonly messages: num
 
 export type RecordingResult = {
   /**
-   * Incomplete: there is no error, but messages came from nodes without a recorded life, or no message between nodes is in its
-   * sender's recording.
+   * Incomplete: all steps match, but a sender has no recorded life, or none of the messages between nodes is in its sender's
+   * recording.
    */
   readonly verdict: "holds" | "violated" | "incomplete" | "interrupted";
   readonly deviation: Deviation | null;

@@ -1,7 +1,6 @@
 import { ClusterSystem } from "../cluster/system.ts";
 import { EverySuccessor } from "../engine/every-successor.ts";
 import type { Sink, System } from "../engine/system.ts";
-import { ModelSystem } from "../model/system.ts";
 import { Layer } from "../reductions/layer.ts";
 import { successorsOf } from "../trace/trace.ts";
 import { lastCall } from "../values/purity.ts";
@@ -37,8 +36,7 @@ export class SymmetricSystem extends Layer<System> {
   readonly #orbits: Orbits;
   readonly #stepCheck: StepCheck;
   readonly #predicates: TwinPredicates;
-  /** Whether a transition may read any part of the state, as in models. */
-  readonly #readsAll: boolean;
+  /** Null for a model, whose transitions may read any part of the state. */
   readonly #cluster: ClusterSystem | null;
   readonly #shared: SharedChecks;
   readonly #nowhere = new Nowhere();
@@ -62,7 +60,6 @@ export class SymmetricSystem extends Layer<System> {
     this.#full = full;
     this.#images = images;
     this.#orbits = orbits;
-    this.#readsAll = full instanceof ModelSystem;
     this.#cluster = full instanceof ClusterSystem ? full : null;
     this.#shared = shared;
     this.#others = Array.from({ length: images.count - 1 }, (_, index) => index + 1);
@@ -76,7 +73,7 @@ export class SymmetricSystem extends Layer<System> {
   }
 
   get #comparesAll(): boolean {
-    return this.refines.length > 0 && (this.#readsAll || this.#predicates.refinesOtherParts);
+    return this.refines.length > 0 && (this.#cluster === null || this.#predicates.refinesOtherParts);
   }
 
   override initial(sink: Sink): void {
@@ -100,11 +97,11 @@ export class SymmetricSystem extends Layer<System> {
   #expand(steps: Steps, sink: Sink): void {
     try {
       // Properties are judged in the twins of successors. Only the twins' own steps show in which order the spec keeps their sets.
-      if (this.#readsAll) this.#stepCheck.check(steps);
+      if (this.#cluster === null) this.#stepCheck.check(steps);
       else if (this.#images.places.sets.length > 0) this.#compareIfNew(steps, this.#full, this.#nowhere);
       this.#orbits.begin(this.from);
       if (steps === "successors") this.#orbits.needsAll = this.#comparesAll;
-      if (this.#readsAll) this.below[steps](sink);
+      if (this.#cluster === null) this.below[steps](sink);
       else this.#compareIfNew(steps, this.below, sink);
     } catch (error) {
       if (error instanceof AsymmetryError) this.#shared.fault ??= error;

@@ -28,6 +28,7 @@ describe("a configuration", () => {
     expect(() => zabConfig({ self: a, nodes: [a, b, a] })).toThrow("Node a is named twice.");
     expect(() => zabConfig({ self: c, nodes: [a, b] })).toThrow("Node c is not among the nodes: a, b.");
     expect(() => zabConfig({ self: a, nodes, silentHeartbeats: 0 })).toThrow("silentHeartbeats is 0");
+    expect(() => zabConfig({ self: a, nodes, resendAfterHeartbeats: 0 })).toThrow("resendAfterHeartbeats is 0");
   });
 });
 

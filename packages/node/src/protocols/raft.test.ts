@@ -16,3 +16,11 @@ test("entries arrive in the order of the log, and heartbeats as soon as possible
   expect(raftRunnable.isInOrder(heartbeat)).toBe(false);
   expect(raftRunnable.isInOrder({ ...heartbeat, entries: [{ type: "noop", term: 2 }] })).toBe(true);
 });
+
+test.each([
+  ["quorumBehind", true],
+  ["learnerBehind", true],
+  ["changeUnderWay", false],
+])("after the refusal %s, new voters stay learners so that removals go on: %s", (reason, learnersFirst) => {
+  expect(raftRunnable.refusal("changeMembership", reason)).toEqual({ type: "membership", learnersFirst });
+});

@@ -31,7 +31,7 @@ export class ChangeJudge {
   /**
    * The leader's verdict, whichever member leads.
    *
-   * @throws MemberError if there is no leader, or it does not answer
+   * @throws MemberError if no member leads, or the leader does not answer
    */
   async ask(change: MembershipChange): Promise<ChangeAnswer> {
     const { self, peers, requestTimeoutMs } = this.#options;

@@ -26,7 +26,7 @@ type Forward = Parameters<MemberOptions["replicate"]>[1];
 /** A follower that asks its leader by `ask`. */
 function follower(
   ask: () => Promise<Plain>,
-  change: Partial<Pick<Replication, "propose" | "linearize" | "store" | "followers">> &
+  change: Partial<Pick<Replication, "propose" | "linearize" | "store" | "followers" | "hasFixedMembers">> &
     Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure" | "clock">> &
     Partial<Pick<MemberOptions["events"], "onSetback">> = {},
 ): { readonly member: Member; readonly forward: Forward; readonly listener: ReplicationListener | null } {
@@ -41,7 +41,7 @@ function follower(
     receive: () => true,
     transferLeadership: () => false,
     failover: () => false,
-    hasFixedMembers: false,
+    hasFixedMembers: change.hasFixedMembers ?? false,
     hasNoLearners: false,
     reportLoss: () => undefined,
     changeMembership: () => false,
@@ -204,6 +204,13 @@ test("a change that a leader has allowed holds up the next one also in a later t
   const second = ask();
   clock.advance(500);
   expect(await second).toEqual({ type: "no", fault: "memberChanging" });
+});
+
+test("the leader is not asked for a change that the protocol can't make, since it would hold up the next one", async () => {
+  const ask = vi.fn(() => Promise.resolve({ type: "yes" }));
+  const { member } = follower(ask, { hasFixedMembers: true });
+  await expect(member.addMember(["http://127.0.0.1:1"], false)).rejects.toMatchObject({ fault: "fixedMembers" });
+  expect(ask).not.toHaveBeenCalled();
 });
 
 test("a member sends a snapshot without a leader, but not an empty one of a store that has not begun", async () => {

@@ -85,7 +85,7 @@ describe("a call that is given up", () => {
     await expect.poll(() => proposed.mock.settledResults[before]?.type).toBe("fulfilled");
   }
 
-  test("frees a lock that nobody was told of", async () => {
+  test("frees a lock that no client was told of", async () => {
     await giveUp(() => Promise.resolve());
     expect(keys()).toEqual([]);
   });
