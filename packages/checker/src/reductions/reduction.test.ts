@@ -185,3 +185,19 @@ test("whenever a search is stopped, its findings can be shown", () => {
   const lengths = Array.from({ length: 40 }, (_, slices) => lengthsAfter(slices)).flat();
   expect(new Set(lengths)).toEqual(new Set([undefined, 2]));
 });
+
+test("a violation stays if the search for a shorter trace is stopped, or finds none", () => {
+  const reduction = new Reduction(new ClusterSystem(house(true), new Hasher(0)), {}, null, false, 1);
+  let explorer = reduction.begin();
+  while (!reduction.report.off.some((reason) => reason.includes("the trace is shorter"))) {
+    expect(explorer.done).toBe(false);
+    explorer.advance(1);
+    explorer = reduction.follow(explorer);
+  }
+  explorer.stop("interrupted");
+  expect(explorer.ending?.type).toBe("limit");
+  expect(reduction.findings(explorer).ending).toMatchObject({ name: "staysClosed" });
+  expect(reduction.findings({ ending: null, reached: new Map() }).ending).toMatchObject({
+    name: "staysClosed",
+  });
+});

@@ -228,7 +228,7 @@ export class Reduction {
   }
 
   /** The findings of a search, as paths through the full system. The search can't go on afterwards. */
-  findings({ ending, reached }: Explorer): Findings {
+  findings({ ending, reached }: Pick<Explorer, "ending" | "reached">): Findings {
     const pruned = this.#pruned;
     if (pruned === null) return { ending, reached: new Map([...this.#reached, ...reached]) };
     const full = (path: readonly number[]): readonly number[] => fullPath(pruned, this.#system, path);

@@ -9,6 +9,7 @@ import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
 import { observerOf } from "../observers/observer-of.ts";
 import { run } from "../run.ts";
+import { compareReduced } from "../testing/reduced.ts";
 import { isEqual } from "../values/equal.ts";
 
 type Memory = { readonly n: number; readonly votes: readonly string[] };
@@ -54,12 +55,16 @@ const memories = ({ nodes }: ClusterState<Toy>): readonly Memory[] =>
   nodes.map(({ state }) => state?.volatile ?? { n: 0, votes: [] });
 
 /** Runs a cluster in which ada is right and bob is wrong, then the other way round, and then with both right. */
-async function expectRefused(build: (isAdaRight: boolean, isBobRight: boolean) => Cluster, reduce: "symmetry" | "all") {
+async function expectRefused(
+  build: (isAdaRight: boolean, isBobRight: boolean) => Cluster,
+  reduce: "symmetry" | "all",
+  words = "interchangeable",
+) {
   for (const [ada, bob] of [
     [true, false],
     [false, true],
   ] as const) {
-    expect((await run(build(ada, bob), { reduce })).failure?.error.message).toContain("interchangeable");
+    expect((await run(build(ada, bob), { reduce })).failure?.error.message).toContain(words);
   }
   expect(await run(build(true, true), { reduce })).toMatchObject({ verdict: "holds" });
 }
@@ -143,6 +148,30 @@ describe("with other reductions, after the first search in full", () => {
     }, "all");
   });
 
+  test("a late restart gives a set another order", async () => {
+    const worker = (isRight: boolean) => {
+      const stateAt = (durable: number, votes = ["ada", "bob"]) => ({ durable, volatile: { votes } });
+      const protocol: Protocol<Signature & { readonly durable: number }> = {
+        name: "worker",
+        initial: () => 0,
+        start: (_, n) => ({ state: n < 40 || isRight ? stateAt(n) : stateAt(n, ["bob", "ada"]), effects: [] }),
+        step: (_, state, { type }) =>
+          type === "persisted" || state.durable === 40
+            ? { state, effects: [] }
+            : { state: stateAt(state.durable + 1), effects: [{ type: "setTimer", timer: "tick" }] },
+      };
+      return { protocol, config: null };
+    };
+    await expectRefused(
+      (ada, bob) => {
+        const nodes = { ada: worker(ada), bob: worker(bob), x: counter(9), y: counter(9), z: counter(9) };
+        return cluster({ ...asked, nodes, faults: { crashRecovery: 1 } });
+      },
+      "all",
+      "not sets",
+    );
+  });
+
   test("a message is dead for one node only", async () => {
     const worker = (ignores: boolean) =>
       node(({ type }) => (type === "request" ? { n: 1, effects: [send("hub", "me")] } : ignores ? {} : { n: 2 }));
@@ -189,6 +218,27 @@ describe("a node that compares sorted sets is not called with others", () => {
     });
     expect([failure?.error.message, verdict]).toEqual([undefined, "holds"]);
   });
+});
+
+test("a set that only a late restart makes is sorted in the twin too", () => {
+  const both = ["ada", "bob"];
+  const protocol: Protocol<Signature & { readonly durable: number; readonly volatile: Memory }> = {
+    name: "worker",
+    initial: () => 0,
+    start: (_, durable) => ({
+      state: { durable, volatile: { n: 0, votes: durable === 40 ? both : [] } },
+      effects: durable === 40 ? [{ type: "setTimer", timer: "tick" }] : [],
+    }),
+    step(_, state, { type }) {
+      const { durable, volatile } = state;
+      if (type === "persisted") return { state, effects: [] };
+      if (durable < 40)
+        return { state: { durable: durable + 1, volatile }, effects: [{ type: "setTimer", timer: "tick" }] };
+      return { state: { durable, volatile: { n: isEqual(volatile.votes, both) ? 1 : 2, votes: [] } }, effects: [] };
+    },
+  };
+  const nodes = { ada: { protocol, config: null }, bob: { protocol, config: null } };
+  expect(compareReduced(cluster({ ...asked, nodes, faults: { crashRecovery: 1 } }), 10_000)).not.toBeNull();
 });
 
 describe("properties see a twin's sets in the order that the spec gives them", () => {
