@@ -3,7 +3,6 @@
  * dropped: a protocol tolerates lost messages, but a node can't run without memory.
  */
 
-import type { Socket } from "node:net";
 import type { Plain } from "@quorate/core";
 import type { TlsIdentity } from "../security/tls.ts";
 import { Asks } from "./asks.ts";
@@ -12,7 +11,7 @@ import type { Dialled } from "./dial.ts";
 import { FrameError, frameOf } from "./frames.ts";
 import type { Frame } from "./frames.ts";
 import { Pings } from "./pings.ts";
-import { SendQueue } from "./queue.ts";
+import { SendQueue, writeTogether } from "./queue.ts";
 import { PeerError } from "./types.ts";
 import type { PeerIntroduction, PeerLimits, PeerLog, PeerStatus, Removal } from "./types.ts";
 import { readFailure, readMessage, readNumbered } from "./handshake.ts";
@@ -59,6 +58,7 @@ export class Channel {
   #url = 0;
   #errors: PeerError[] = [];
   #failedRounds = 0;
+  #isBypassed = false;
   /** When an attempt last began early, since the peer had connected. */
   #peerUpAt = -Infinity;
   /** For each address, the last reason logged, so that a peer that stays down is not logged for each attempt. */
@@ -90,6 +90,11 @@ export class Channel {
     const state = this.#state;
     if (state.type !== "connecting") return state.type === "open";
     return !this.#queue.isEmpty && performance.now() - state.since < this.#options.limits.orderWaitMs;
+  }
+
+  /** Whether the last attempt failed while the other connection was open, which then takes this one's frames. */
+  get isBypassed(): boolean {
+    return this.#isBypassed;
   }
 
   /** Whether nothing has needed this connection yet. */
@@ -136,7 +141,7 @@ export class Channel {
 
   /** Queues a frame, or drops it. Returns whether it was queued. */
   send(frame: Buffer): boolean {
-    const isQueued = !this.#isBackedUp && this.#enqueue(frame, null);
+    const isQueued = !this.#isBackedUpFor(frame) && this.#enqueue(frame, null);
     if (isQueued) this.#sent += 1;
     else this.#drop();
     return isQueued;
@@ -220,6 +225,10 @@ export class Channel {
       writeTogether(socket, frames);
     }
     if (!this.#hasLost || !this.#queue.isEmpty || this.#pings?.isClear === false) return;
+    this.#reportLoss();
+  }
+
+  #reportLoss(): void {
     this.#hasLost = false;
     this.#options.onLoss?.();
   }
@@ -229,6 +238,8 @@ export class Channel {
     const url = urls[this.#url];
     if (url === undefined) {
       this.#onRoundFailed();
+      this.#isBypassed = this.#options.isPeerReached?.() === true;
+      if (this.#isBypassed && this.#hasLost) this.#reportLoss();
       return;
     }
     try {
@@ -265,6 +276,7 @@ export class Channel {
   #onOpen(dialled: Dialled, url: string, features: readonly string[]): void {
     const { log, hello, limits } = this.#options;
     this.#state = { type: "open", dialled, url, since: performance.now(), features };
+    this.#isBypassed = false;
     this.#errors = [];
     this.#complaints.clear();
     log.debug({ ...nameOf(hello), url }, "connected to a peer");
@@ -314,9 +326,10 @@ export class Channel {
    * the next answers even more. So nothing is added there until all has arrived; then the protocol hears of the loss, and sends
    * what is still missing.
    */
-  get #isBackedUp(): boolean {
-    const { hello } = this.#options;
-    return this.#pings?.isBackedUp === true && hello.type === "member" && hello.channel === "bulk";
+  #isBackedUpFor(frame: Buffer): boolean {
+    const { hello, limits } = this.#options;
+    if (this.#pings?.isBackedUp !== true || hello.type !== "member") return false;
+    return hello.channel === "bulk" || frame.length >= limits.bulkMin;
   }
 
   #stopPings(): void {
@@ -375,21 +388,6 @@ export class Channel {
     this.#options.log.warn({ ...nameOf(this.#options.hello), url, code, reason: message }, "no connection to a peer");
   }
 }
-
-/** Copying short frames into one takes less time than writing them one by one. Longer ones would only make garbage. */
-function writeTogether(socket: Socket, frames: readonly Buffer[]): void {
-  const [first] = frames;
-  if (first === undefined) return;
-  if (frames.length === 1 || frames.some(({ length }) => length >= LONG_BYTES)) {
-    socket.cork();
-    for (const frame of frames) socket.write(frame);
-    socket.uncork();
-  } else {
-    socket.write(Buffer.concat(frames));
-  }
-}
-
-const LONG_BYTES = 4 * 1024;
 
 function nameOf(hello: Hello): object {
   return hello.type === "member" ? { peer: hello.to, channel: hello.channel } : {};

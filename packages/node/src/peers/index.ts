@@ -104,7 +104,7 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       if (channels === undefined) return false;
       const { prompt, bulk } = channels;
       // After a restart with an earlier version, the connection that still seems open may be that to the process before.
-      return prompt.hasFeature(feature) && (bulk.isIdle || bulk.hasFeature(feature));
+      return prompt.hasFeature(feature) && (bulk.isIdle || bulk.isBypassed || bulk.hasFeature(feature));
     },
 
     async ask(to, question, timeoutMs) {
@@ -192,8 +192,12 @@ export async function askAt(options: AskAtOptions, question: Plain, timeoutMs: n
   }
 }
 
+/**
+ * `bulk` may be impossible to make while `prompt` stays open, as after a certificate has expired. Heartbeats would then keep
+ * a leader in place whose long entries never arrive.
+ */
 function channelFor({ prompt, bulk }: Peer, frame: Buffer, { bulkMin }: PeerLimits): Channel {
-  return frame.length < bulkMin ? prompt : bulk;
+  return frame.length < bulkMin || (bulk.isBypassed && prompt.isOpen) ? prompt : bulk;
 }
 
 function questionFrame(number: number, question: Plain, bytesMax: number): Buffer {

@@ -1,5 +1,7 @@
 /** Frames that wait for a connection, in order. Their total size is bounded. */
 
+import type { Socket } from "node:net";
+
 /** `number` is a question's number, and null for a message. */
 export type Waiting = { readonly frame: Buffer; readonly number: number | null };
 
@@ -53,3 +55,18 @@ export class SendQueue {
     return left;
   }
 }
+
+/** Copying short frames into one takes less time than writing them one by one. Longer ones would only make garbage. */
+export function writeTogether(socket: Socket, frames: readonly Buffer[]): void {
+  const [first] = frames;
+  if (first === undefined) return;
+  if (frames.length === 1 || frames.some(({ length }) => length >= LONG_BYTES)) {
+    socket.cork();
+    for (const frame of frames) socket.write(frame);
+    socket.uncork();
+  } else {
+    socket.write(Buffer.concat(frames));
+  }
+}
+
+const LONG_BYTES = 4 * 1024;

@@ -80,3 +80,11 @@ test("takes heartbeats all the same", async () => {
   await wait(10);
   expect(send()).toBe(true);
 });
+
+test("takes no long messages on the connection for heartbeats either", async () => {
+  const { wait, channel } = await opened("prompt");
+  const long = frameOf("message", new Uint8Array(peerLimits.bulkMin));
+  expect(channel.send(long)).toBe(true);
+  await wait(10);
+  expect(channel.send(long)).toBe(false);
+});

@@ -229,3 +229,32 @@ test("a client that never finishes the handshake is disconnected", async () => {
   await new Promise((resolve) => socket.on("close", resolve).resume());
   await until(() => warnings(a).some((line) => line.includes("TLS handshake failed")));
 });
+
+test("long messages use the open connection while an expired certificate prevents the second one", async () => {
+  const old = tlsOf(await makePair({ ca, notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") }), ca);
+  const losses: NodeId[] = [];
+  const options = { tls: good, features: ["new"], limits: { pingMs: SOON_MS } };
+  const a = await openMember("a", { ...options, onLoss: (peer) => void losses.push(peer) });
+  const b = await openMember("b", options);
+  acquaint(a, b);
+  await until(() => isConnected(a, b) && isConnected(b, a));
+  a.peers.setTls(old);
+  const long = new Uint8Array(100_000);
+  // The first one is lost with the attempt to connect, and the loss is reported.
+  a.peers.send(b.id, long, true);
+  await until(() => losses.length > 0);
+  for (const message of [long, "after"]) a.peers.send(b.id, message, true);
+  await until(() => b.got.length === 2);
+  expect(b.got[1]?.message).toBe("after");
+  expect(a.peers.hasFeature(b.id, "new")).toBe(true);
+  // In the other direction too, and for questions.
+  await expect(b.peers.ask(a.id, long, SOON_MS)).rejects.toMatchObject({ code: "unreachable" });
+  expect(await b.peers.ask(a.id, long, SOON_MS)).toMatchObject({ from: "b" });
+  // After a renewal, short messages overtake long ones again.
+  a.peers.setTls(good);
+  await until(() => a.lines.filter(({ message }) => message === "connected to a peer").length === 2);
+  for (const message of [new Uint8Array(20_000_000), "heartbeat"]) a.peers.send(b.id, message);
+  await until(() => b.got.length === 4);
+  expect(b.got[2]?.message).toBe("heartbeat");
+  expect(a.changes).toEqual([{ peer: "b", isConnected: true }]);
+});
