@@ -1,11 +1,15 @@
 /** Certificates for tests: a CA, and certificates that it signs. */
 
+import { once } from "node:events";
 import { mkdtempSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { connect } from "node:tls";
+import { connect, createServer } from "node:tls";
 import type { ConnectionOptions, TLSSocket } from "node:tls";
 import { generate } from "selfsigned";
+import { trustFault } from "./names.ts";
+import { clientOptions, serverOptions } from "./tls.ts";
 import type { TlsFiles, TlsIdentity } from "./tls.ts";
 
 const DAY_MS = 24 * 60 * 60 * 1000;
@@ -121,4 +125,21 @@ export async function resume(
     heard.push(text);
   }
   return { isResumed, heard };
+}
+
+/** The listener's `trustFault` for a connection. Rejects if the connecting side does not trust the listener. */
+export async function faultOf(listening: TlsIdentity, connecting: TlsIdentity): Promise<string | null> {
+  let fault: string | null = "no connection arrived";
+  const server = createServer({ ...serverOptions(listening), rejectUnauthorized: false }, (socket) => {
+    fault = trustFault(socket);
+    socket.on("error", () => undefined).end();
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const { port } = server.address() as AddressInfo;
+  try {
+    await once(connect({ host: "127.0.0.1", port, ...clientOptions(connecting) }).resume(), "close");
+  } finally {
+    server.close();
+  }
+  return fault;
 }

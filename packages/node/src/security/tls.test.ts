@@ -1,7 +1,7 @@
 import { chmodSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { filesIn, folderWith, makeCa, makePair } from "./fixture.ts";
+import { faultOf, filesIn, folderWith, makeCa, makePair, tlsOf } from "./fixture.ts";
 import { loadTls, TlsError } from "./tls.ts";
 import type { TlsFiles } from "./tls.ts";
 
@@ -96,4 +96,33 @@ test("the error for an invalid revocation list names the file", async () => {
   const folder = setUp();
   writeFileSync(join(folder, "crl.pem"), ca.cert);
   await expect(load(folder, { crlFile: join(folder, "crl.pem") })).rejects.toThrow("crl.pem");
+});
+
+const second = await makeCa("Second CA");
+const half = second.cert.slice(0, 300);
+
+test.each([
+  ["ends within a certificate", `${ca.cert}\n${half}`, 2],
+  ["ends within a first line", `${ca.cert}\n-----BEGIN CERT`, 2],
+  ["begins with half a certificate", `${half}\n${ca.cert}`, 1],
+  ["goes on in the line of half a certificate", `${half}${ca.cert}`, 1],
+])("a bundle of CAs that %s is refused", async (_, bundle, number) => {
+  const folder = setUp({ "ca.pem": bundle });
+  await expect(load(folder)).rejects.toThrow(`Certificate ${number} in ${folder}/ca.pem is incomplete or damaged`);
+});
+
+test.each([
+  ["no line break between two", `${second.cert.trim()}${ca.cert}`],
+  ["comments", `# Each begins with -----BEGIN CERTIFICATE-----\n${second.cert}\nsubject=Test CA\n${ca.cert}\n# end`],
+  ["CRLF and a BOM", `\uFEFF${ca.cert.replaceAll("\n", "\r\n")}`],
+  ["a key", `${second.key}\n${ca.cert}`],
+  ["OpenSSL's own label", `${second.cert}\n${ca.cert.replaceAll("CERTIFICATE", "TRUSTED CERTIFICATE")}`],
+])("the CAs of a bundle with %s are trusted", async (_, bundle) => {
+  const tls = await loadTls(filesIn(setUp({ "ca.pem": bundle })), new Date(), () => undefined);
+  expect(await faultOf(tls, tls)).toBeNull();
+});
+
+test("a CA whose first line is commented out is not trusted", async () => {
+  const tls = await loadTls(filesIn(setUp({ "ca.pem": `${second.cert}\n#${ca.cert}` })), new Date(), () => undefined);
+  expect(await faultOf(tls, tlsOf(pair, ca))).toContain("is not signed by a trusted CA");
 });

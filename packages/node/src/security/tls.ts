@@ -8,6 +8,7 @@ import type { KeyObject } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { createSecureContext } from "node:tls";
 import type { ConnectionOptions, TlsOptions as NodeTlsOptions } from "node:tls";
+import { blocksOf, trustedOf } from "./bundle.ts";
 
 export type TlsFiles = {
   readonly certFile: string;
@@ -139,12 +140,13 @@ async function readPem(file: string, what: string): Promise<string> {
   throw new TlsError(`The ${what} ${file} is not in PEM: it has no line "-----BEGIN ...". openssl converts it.`);
 }
 
-const CERTIFICATE = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g;
-
 function certificatesOf(file: string, pem: string): readonly X509Certificate[] {
-  const blocks = pem.match(CERTIFICATE) ?? [];
+  const blocks = blocksOf(pem);
   if (blocks.length === 0) throw new TlsError(`${file} contains no certificate, but other data in PEM.`);
   return blocks.map((block, index) => {
+    if (block === null) {
+      throw new TlsError(`Certificate ${index + 1} in ${file} is incomplete or damaged: write the whole file again.`);
+    }
     try {
       return new X509Certificate(block);
     } catch (error) {
@@ -179,7 +181,7 @@ function contextOf({ cert, key, ca, crl }: TlsIdentity): ContextOptions {
   return {
     cert,
     key,
-    ...(ca === null ? {} : { ca: [ca] }),
+    ...(ca === null ? {} : { ca: trustedOf(ca) }),
     ...(crl === null ? {} : { crl: [crl] }),
     minVersion: "TLSv1.2",
   };

@@ -1,0 +1,18 @@
+/** Files with several certificates. OpenSSL stops at the first damaged one without an error, so they are split here. */
+
+/** The labels that OpenSSL reads as certificates. */
+const LABEL = "(?:TRUSTED |X509 )?CERTIFICATE-----";
+/** A first line may follow the last line of another block without a line break. After other text it is a comment. */
+const BEGIN = String.raw`(?<=^[ \t\uFEFF]*|-----END [A-Z0-9 ]+-----)-----BEGIN `;
+/** A certificate, with its rest as the group if it is whole; or a first line that is cut off. */
+const BLOCK = new RegExp(`${BEGIN}(?:${LABEL}([^-]+-----END ${LABEL})?|[A-Z0-9 ]*-{0,4}$)`, "gm");
+
+/** The text of each certificate, or null for an incomplete one. Comments and other kinds of blocks are left out. */
+export function blocksOf(pem: string): readonly (string | null)[] {
+  return [...pem.matchAll(BLOCK)].map(([block, rest]) => (rest === undefined ? null : block));
+}
+
+/** The `ca` option of TLS. */
+export function trustedOf(pem: string): string[] {
+  return blocksOf(pem).filter((block) => block !== null);
+}
