@@ -1,5 +1,6 @@
 /** A whole node: disk, transport, protocol in its shell, member, client API. The package's main flow begins here. */
 
+import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
 import { openAdmission } from "./admission/open.ts";
@@ -29,6 +30,7 @@ import type { Identity } from "./server/identity.ts";
 import type { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
 import { membersOf } from "./store/index.ts";
+import { systemError } from "./storage/error.ts";
 import { openStorage, readableByOthers } from "./storage/index.ts";
 import type { Storage } from "./storage/index.ts";
 import { openSpans } from "./telemetry/open-spans.ts";
@@ -189,6 +191,9 @@ function recordingOf<S extends Signature>(
     onError: (error) => {
       log.warn({ file, reason: error.message }, "the recording has ended early; the member continues without it");
     },
+  }).catch((error: unknown) => {
+    const isOfSystem = error instanceof Error && "syscall" in error;
+    throw isOfSystem ? systemError(dirname(file), "creating the recording", error) : error;
   });
 }
 

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import * as z from "zod";
 import { IdentityError } from "../server/identity.ts";
 import { writeWhole } from "../server/whole-file.ts";
-import { systemError } from "../storage/error.ts";
 import type { MemberId } from "../store/types.ts";
 
 /**
@@ -68,9 +67,5 @@ export function readRecord(directory: string): AdmissionRecord | null {
 
 /** @throws StorageError if writing fails */
 export function writeRecord(directory: string, record: AdmissionRecord): void {
-  try {
-    writeWhole(join(directory, FILE), record);
-  } catch (error) {
-    throw systemError(directory, `writing ${FILE}`, error);
-  }
+  writeWhole(join(directory, FILE), record);
 }

@@ -1,13 +1,12 @@
 /** The certificate of `--auto-tls`: self-signed, and stored in the data directory until it expires. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
-import { dirname } from "node:path";
 import type { NodeOptions } from "../config/options.ts";
 import { addressOf } from "../config/urls.ts";
-import { makeFolder } from "../folders.ts";
 import type { TlsFiles } from "../security/tls.ts";
+import { writeWholeText } from "../server/whole-file.ts";
 
 const DAYS = 365;
 
@@ -32,9 +31,8 @@ export async function makeCertificate({
     notAfterDate,
     extensions: [{ name: "subjectAltName", altNames }],
   });
-  makeFolder(dirname(clientTls.certFile), 0o700);
-  writeFileSync(clientTls.certFile, cert, { mode: 0o644 });
-  writeFileSync(clientTls.keyFile, key, { mode: 0o600 });
+  writeWholeText(clientTls.certFile, cert, 0o644);
+  writeWholeText(clientTls.keyFile, key, 0o600);
   return true;
 }
 
