@@ -25,15 +25,22 @@ export type Wishes = {
   readonly host?: string;
   /** In place of all these. */
   readonly onlyHost?: string;
+  readonly isServerOnly?: boolean;
 };
 
-export async function makeCa(name = "Test CA"): Promise<Pair> {
+/** With `ca`, an intermediate CA. */
+export async function makeCa(
+  name = "Test CA",
+  { ca, isServerOnly }: Pick<Wishes, "ca" | "isServerOnly"> = {},
+): Promise<Pair> {
   const { cert, private: key } = await generate([{ name: "commonName", value: name }], {
     keyType: "ec",
     algorithm: "sha256",
+    ...(ca === undefined ? {} : { ca }),
     extensions: [
       { name: "basicConstraints", cA: true, critical: true },
       { name: "keyUsage", keyCertSign: true, cRLSign: true, critical: true },
+      ...(isServerOnly === true ? [{ name: "extKeyUsage" as const, serverAuth: true }] : []),
     ],
   });
   return { cert, key };
@@ -46,6 +53,7 @@ export async function makePair({
   notAfter,
   host,
   onlyHost,
+  isServerOnly = false,
 }: Wishes = {}): Promise<Pair> {
   const { cert, private: key } = await generate([{ name: "commonName", value: name }], {
     keyType: "ec",
@@ -56,7 +64,7 @@ export async function makePair({
     extensions: [
       { name: "basicConstraints", cA: false },
       { name: "keyUsage", digitalSignature: true },
-      { name: "extKeyUsage", serverAuth: true, clientAuth: true },
+      { name: "extKeyUsage", serverAuth: true, clientAuth: !isServerOnly },
       {
         name: "subjectAltName",
         altNames:

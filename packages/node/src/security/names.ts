@@ -15,6 +15,7 @@ const TRUST_REASONS: ReadonlyMap<string, string> = new Map([
   ["CERT_HAS_EXPIRED", "has expired"],
   ["CERT_NOT_YET_VALID", "is not valid yet"],
   ["CERT_REVOKED", "was revoked"],
+  ["INVALID_PURPOSE", "may not be used to connect, which needs the key usage clientAuth"],
 ]);
 
 /**
