@@ -29,6 +29,7 @@ import { IdentityError, readIdentity, writeIdentity } from "./server/identity.ts
 import type { Identity } from "./server/identity.ts";
 import type { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
+import { demandRestored } from "./server/restore-mark.ts";
 import { membersOf } from "./store/index.ts";
 import { systemError } from "./storage/error.ts";
 import { openStorage, readableByOthers } from "./storage/index.ts";
@@ -91,6 +92,7 @@ async function start<S extends Signature>(
   const now = new Date();
   const clientTls = options.clientTls === null ? null : await loadTls(options.clientTls, now, warn);
   const peerTls = options.peerTls === null ? null : await loadTls(options.peerTls, now, warn);
+  demandRestored(options.dataDir);
   const known = readIdentity(options.dataDir);
   const ask = (urls: readonly string[], question: Plain) => askAt({ urls, tls: peerTls, log }, question, JOIN_MS);
   const identity = known ?? (await newIdentity(options, ask));
@@ -106,6 +108,8 @@ async function start<S extends Signature>(
   });
   let recording: Recording<S> | null = null;
   try {
+    // A restore may have begun before this process had the lock.
+    demandRestored(options.dataDir);
     const readable = readableByOthers(options.dataDir);
     if (readable.length > 0)
       log.warn({ readable }, "other users of this machine can read the data: correct this with chmod go=");

@@ -41,7 +41,7 @@ const schema: z.ZodType<AdmissionRecord> = z.strictObject({
   known: z.record(z.string(), z.strictObject({ directory: z.string(), wasFounding: z.boolean() })),
 });
 
-const FILE = "admission.json";
+export const RECORD_FILE = "admission.json";
 
 export function newRecord(standing: Standing, source: string | null): AdmissionRecord {
   return { version: 1, directory: randomBytes(16).toString("hex"), standing, source, mark: null, known: {} };
@@ -53,7 +53,7 @@ export function newRecord(standing: Standing, source: string | null): AdmissionR
  * @throws IdentityError if the file can't be used
  */
 export function readRecord(directory: string): AdmissionRecord | null {
-  const path = join(directory, FILE);
+  const path = join(directory, RECORD_FILE);
   try {
     return schema.parse(JSON.parse(readFileSync(path, "utf8")));
   } catch (error) {
@@ -67,5 +67,5 @@ export function readRecord(directory: string): AdmissionRecord | null {
 
 /** @throws StorageError if writing fails */
 export function writeRecord(directory: string, record: AdmissionRecord): void {
-  writeWhole(join(directory, FILE), record);
+  writeWhole(join(directory, RECORD_FILE), record);
 }

@@ -39,14 +39,14 @@ export class IdentityError extends Error {
   }
 }
 
-const FILE = "member.json";
+export const IDENTITY_FILE = "member.json";
 
 /** An older copy of the directory would not do: it lacks what this member has promised and acknowledged since. */
 const REPLACE = "Remove the member, and add it again with an empty data directory.";
 
 /** The identity in `directory`, or null if there is none yet. */
 export function readIdentity(directory: string): Identity | null {
-  const path = join(directory, FILE);
+  const path = join(directory, IDENTITY_FILE);
   let text: string;
   try {
     text = readFileSync(path, "utf8");
@@ -84,5 +84,5 @@ function demandConsistent({ clusterId, memberId, bootstrap }: Identity, path: st
 
 /** Writes the identity so that a crash leaves either the complete file or none. */
 export function writeIdentity(directory: string, identity: Identity): void {
-  writeWhole(join(directory, FILE), identity);
+  writeWhole(join(directory, IDENTITY_FILE), identity);
 }

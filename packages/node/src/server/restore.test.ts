@@ -1,15 +1,17 @@
-/** Data of one protocol, restored for another. */
+/** Data of one protocol, restored for another; and restores that do not finish. */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, expect, test } from "vitest";
+import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
+import { newRecord, writeRecord } from "../admission/record.ts";
 import { protocolNames } from "../protocols/index.ts";
 import { raftRunnable } from "../protocols/raft.ts";
 import { openStorage } from "../storage/index.ts";
-import { isRemoved, lessorTermOf, membersOf, storeMachine } from "../store/index.ts";
+import { isRemoved, keyCountOf, lessorTermOf, membersOf, storeMachine } from "../store/index.ts";
 import { put } from "../store/testing/requests.ts";
 import { after } from "../store/testing/run.ts";
+import { LocalCluster } from "../testing/local-cluster.ts";
 import { restoreMember } from "./restore.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-restore-"));
@@ -54,4 +56,62 @@ test("the members are those of the new cluster, and the former ones count as rem
 test.each(protocolNames)("%s can begin with the data of any other protocol", async (protocol) => {
   const store = after({ type: "lessor", term: 3 * 2 ** 32 + 7 }, put("a", "1"));
   await expect(restoreMember(store, { ...options, protocol })).resolves.toMatchObject({ protocol });
+});
+
+const raft = { ...options, protocol: "raft" };
+const contentOf = () => readdirSync(dataDir).map((name) => [name, statSync(join(dataDir, name)).mtimeMs]);
+
+// A folder in the place of a file makes the restore fail when it writes that file.
+test.each(["admission.json.new", "member.json.new"])(
+  "after a restore that failed at %s, the member starts only when it is restored again",
+  async (file) => {
+    const cluster = await LocalCluster.plan(1, { recordingFile: null });
+    onTestFinished(() => cluster.close());
+    const own = cluster.optionsOf("m1");
+    mkdirSync(join(own.dataDir, file), { recursive: true });
+    await expect(restoreMember(after(put("a", "1")), { ...own, token: "other" })).rejects.toThrow(/restore again\.$/);
+    rmSync(join(own.dataDir, file), { recursive: true });
+    await expect(cluster.run("m1")).rejects.toThrow(/has not finished.*restore again/);
+    await restoreMember(after(put("a", "1"), put("b", "2")), own);
+    expect(keyCountOf((await cluster.run("m1")).member.store())).toBe(2);
+  },
+);
+
+test("a restore that was killed with torn files, or after its last file, can begin again", async () => {
+  await restoreMember(after(put("a", "1")), raft);
+  writeFileSync(join(dataDir, "restoring"), "");
+  for (const file of ["data.mdb", "journal-1"]) truncateSync(join(dataDir, file), 100);
+  await restoreMember(after(put("a", "1")), raft);
+  expect(readdirSync(dataDir)).not.toContain("restoring");
+});
+
+test.each([
+  ["has an identity", () => undefined, "belongs to a member already"],
+  ["has data and no identity", () => rmSync(join(dataDir, "member.json")), "has data already"],
+  [
+    "has taken part in spite of the mark",
+    () => {
+      writeFileSync(join(dataDir, "restoring"), "");
+      writeRecord(dataDir, newRecord("admitted", ""));
+    },
+    "belongs to a member already",
+  ],
+])("a directory that %s is left as it is", async (_what, change, message) => {
+  await restoreMember(after(put("a", "1")), raft);
+  change();
+  const before = contentOf();
+  await expect(restoreMember(after(put("b", "2")), raft)).rejects.toThrow(message);
+  expect(contentOf()).toEqual(before);
+});
+
+test("a directory in use is left as it is", async () => {
+  const identity = { clusterId: "c", memberId: "m" };
+  const storage = await openStorage({ directory: dataDir, identity, layout: raftRunnable.layout, sync: false });
+  try {
+    const before = contentOf();
+    await expect(restoreMember(after(put("a", "1")), raft)).rejects.toThrow("is in use");
+    expect(contentOf()).toEqual(before);
+  } finally {
+    await storage.close();
+  }
 });

@@ -4,41 +4,86 @@
  */
 
 import { createHash } from "node:crypto";
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Signature } from "@quorate/core";
-import { newRecord, writeRecord } from "../admission/record.ts";
+import { newRecord, readRecord, RECORD_FILE, writeRecord } from "../admission/record.ts";
 import { encode } from "../codec.ts";
 import type { NodeOptions } from "../config/options.ts";
 import { encodedEntriesOf, Page } from "../pages/page.ts";
 import { loadProtocol } from "../protocols/load.ts";
 import type { Runnable } from "../protocols/index.ts";
-import { openStorage } from "../storage/index.ts";
+import { readContents } from "../storage/contents.ts";
+import { DATABASE_FILES } from "../storage/database.ts";
+import { systemError, withLastStep } from "../storage/error.ts";
+import { journalFile } from "../storage/journal/files.ts";
+import { holdDirectory, openHeld } from "../storage/storage.ts";
 import { lessorTermOf, storeMachine, withMembers } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { Member } from "../store/types.ts";
 import { BootstrapError, foundCluster } from "./bootstrap.ts";
-import { readIdentity, writeIdentity } from "./identity.ts";
+import { IDENTITY_FILE, readIdentity, writeIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
+import { isRestoring, markRestoring, unmarkRestoring } from "./restore-mark.ts";
 
 /** The identity for the restored member. */
 export type RestoreOptions = Pick<NodeOptions, "name" | "dataDir" | "protocol" | "initialCluster" | "token">;
 
 /**
- * Creates the data directory of the member `options.name` with the content of `store`.
+ * Creates the data directory of the member `options.name` with the content of `store`. If this does not finish, the member
+ * does not start there, and a restore can begin again.
  *
  * @throws BootstrapError, IdentityError or StorageError (by rejection) if there is one already, or it can't be created
  */
 export async function restoreMember(store: StoreState, options: RestoreOptions): Promise<Identity> {
   const protocol = await loadProtocol(options.protocol);
   if (protocol === null) throw new BootstrapError(`There is no protocol ${options.protocol}.`);
-  if (readIdentity(options.dataDir) !== null) {
-    throw new BootstrapError(`${options.dataDir} belongs to a member already. Give a directory that is not there yet.`);
-  }
+  const { dataDir } = options;
+  // Before the lock as well, for the better message if that member is running.
+  demandNoMember(dataDir);
   const identity = foundCluster(options);
-  await protocol((runnable) => write(runnable, forNewCluster(store, identity.members), options, identity));
-  writeRecord(options.dataDir, newRecord("founding", sourceOf(store)));
-  writeIdentity(options.dataDir, identity);
+  try {
+    const held = await holdDirectory(dataDir);
+    try {
+      begin(dataDir);
+      await protocol((runnable) => write(runnable, forNewCluster(store, identity.members), options, identity));
+      writeRecord(dataDir, newRecord("founding", sourceOf(store)));
+      writeIdentity(dataDir, identity);
+      unmarkRestoring(dataDir);
+    } finally {
+      await held.release();
+    }
+  } catch (error) {
+    throw withLastStep(error, "run quorate snapshot restore again");
+  }
   return identity;
+}
+
+/** The mark does not count if a member has taken part since: earlier versions start in spite of it. */
+function demandNoMember(dataDir: string): void {
+  const hasIdentity = readIdentity(dataDir) !== null;
+  const standing = readRecord(dataDir)?.standing;
+  const isUnfinished = isRestoring(dataDir) && standing === "founding";
+  if (standing === "admitted" || (hasIdentity && !isUnfinished)) {
+    throw new BootstrapError(`${dataDir} belongs to a member already. Give a directory that is not there yet.`);
+  }
+}
+
+/** Marks the directory, and removes the files of an unfinished restore, which may be torn. The caller has the lock. */
+function begin(dataDir: string): void {
+  demandNoMember(dataDir);
+  if (!isRestoring(dataDir) && (readContents(dataDir)?.written ?? null) !== null) {
+    throw new BootstrapError(`${dataDir} has data already. Give a directory that is not there yet.`);
+  }
+  markRestoring(dataDir);
+  // The identity comes first: without the record it would count as a member's.
+  const files = [IDENTITY_FILE, RECORD_FILE, ...DATABASE_FILES].map((name) => join(dataDir, name));
+  try {
+    for (const path of [...files, journalFile(dataDir, 0), journalFile(dataDir, 1)]) rmSync(path, { force: true });
+  } catch (error) {
+    throw systemError(dataDir, "removing the files of an unfinished restore", error);
+  }
 }
 
 /**
@@ -58,16 +103,11 @@ async function write<S extends Signature>(
   { dataDir }: RestoreOptions,
   { clusterId, memberId, bootstrap }: Identity,
 ): Promise<void> {
-  const storage = await openStorage({
-    directory: dataDir,
-    identity: { clusterId, memberId },
-    layout: runnable.layout,
-    sync: true,
-  });
+  const storage = await openHeld(
+    { directory: dataDir, identity: { clusterId, memberId }, layout: runnable.layout, sync: true },
+    () => Promise.resolve(),
+  );
   try {
-    if (storage.durable !== null) {
-      throw new BootstrapError(`${dataDir} has data already. Give a directory that is not there yet.`);
-    }
     const chunks = storeMachine.toChunks(store).map((chunk) => (chunk instanceof Page ? Page.copyOf(chunk) : chunk));
     // A leader manages leases from its term on, which must be above that of the previous leader.
     await storage.write(runnable.restored(chunks, lessorTermOf(store), bootstrap.map(nodeId)));

@@ -42,15 +42,35 @@ export function systemError(directory: string, doing: string, cause: unknown): S
   return errorOf(directory, doing, cause, isNoRoom(cause));
 }
 
+/** The disk is full or refuses. `advice` is the message up to its last step, which depends on the command. */
+class DiskError extends StorageError {
+  readonly #advice: string;
+
+  constructor(fault: StorageFault, advice: string, lastStep: string, cause: unknown) {
+    super(fault, `${advice} ${lastStep}.`, { cause });
+    this.#advice = advice;
+  }
+
+  before(lastStep: string): DiskError {
+    return new DiskError(this.fault, this.#advice, lastStep, this.cause);
+  }
+}
+
+/** An error of the disk with `lastStep` in place of the advice to start the node again. Other errors stay as they are. */
+export function withLastStep(error: unknown, lastStep: string): unknown {
+  return error instanceof DiskError ? error.before(lastStep) : error;
+}
+
 function errorOf(directory: string, doing: string, cause: unknown, isFull: boolean): StorageError {
   const said = cause instanceof Error ? cause.message : String(cause);
   if (isFull) {
-    const mend = "Make room on its disk, or raise the limit on the size of files, and start the node again.";
-    return new StorageError("full", `No room in ${directory}: ${doing} failed (${said}). ${mend}`, { cause });
+    const mend = "Make room on its disk, or raise the limit on the size of files, and";
+    const advice = `No room in ${directory}: ${doing} failed (${said}). ${mend}`;
+    return new DiskError("full", advice, "start the node again", cause);
   }
-  const mend =
-    "Check that the directory belongs to the user that runs the node, and that the disk works, then start again.";
-  return new StorageError("unusable", `${directory} can't be used: ${doing} failed (${said}). ${mend}`, { cause });
+  const mend = "Check that the directory belongs to the user that runs the node, and that the disk works, then";
+  const advice = `${directory} can't be used: ${doing} failed (${said}). ${mend}`;
+  return new DiskError("unusable", advice, "start again", cause);
 }
 
 /** LMDB reports the number of the system's error or one of its own; -30792 is MDB_MAP_FULL. */

@@ -11,6 +11,7 @@ import { StorageError, systemError } from "./error.ts";
 import { JournaledDatabase } from "./journal/journaled.ts";
 import type { Layout } from "./layout.ts";
 import { lock } from "./lock.ts";
+import type { Lock } from "./lock.ts";
 import { foundIn, highestNumber, joinedIn } from "./found.ts";
 import { keepPrivate } from "./modes.ts";
 import { PageStore } from "./page-store.ts";
@@ -81,22 +82,32 @@ const CACHE_BYTES = 64 * 1024 * 1024;
 
 /** @throws StorageError */
 export async function openStorage<D>(options: StorageOptions<D>): Promise<Storage<D>> {
-  const { directory } = options;
-  makeDirectory(directory);
-  const held = await lock(directory);
+  const held = await holdDirectory(options.directory);
   try {
-    closeToOthers(directory);
-    const contents = readContents(directory);
-    if (contents !== null) checkMarker(directory, contents.marker, options);
-    const database = openDatabase(directory, options.sync);
-    try {
-      return await start(options, contents, database, () => held.release());
-    } catch (error) {
-      await database.close();
-      throw error;
-    }
+    return await openHeld(options, () => held.release());
   } catch (error) {
     await held.release();
+    throw error;
+  }
+}
+
+/** Creates the directory if it does not exist, and takes its lock. @throws StorageError (by rejection) */
+export async function holdDirectory(directory: string): Promise<Lock> {
+  makeDirectory(directory);
+  return await lock(directory);
+}
+
+/** Opens a directory whose lock the caller has. Closing calls `release`. @throws StorageError (by rejection) */
+export async function openHeld<D>(options: StorageOptions<D>, release: () => Promise<void>): Promise<Storage<D>> {
+  const { directory } = options;
+  closeToOthers(directory);
+  const contents = readContents(directory);
+  if (contents !== null) checkMarker(directory, contents.marker, options);
+  const database = openDatabase(directory, options.sync);
+  try {
+    return await start(options, contents, database, release);
+  } catch (error) {
+    await database.close();
     throw error;
   }
 }
