@@ -111,7 +111,11 @@ export class MemberClient {
     return this.#read(response, answer);
   }
 
-  /** The responses to one call, piece by piece, without a time limit. */
+  /**
+   * The responses to one call, piece by piece. The time limit is for each wait for a piece, not for the whole call.
+   *
+   * @throws UserError (by rejection); ElsewhereError after the time limit, so the call must be one that changes nothing
+   */
   async *stream<T>({ service, method, request, response }: Call<T>): AsyncGenerator<T> {
     await this.connect();
     const { path, requestSerialize, responseDeserialize } = methodOf(service, method);
@@ -121,10 +125,24 @@ export class MemberClient {
       responseDeserialize,
       request,
     );
+    const { commandMs } = this.#connection;
+    const onSilence = (): void => {
+      const text = `${this.endpoint} has sent nothing for ${commandMs} ms. Name another member with --endpoints, or raise --command-timeout.`;
+      stream.destroy(new ElsewhereError(EXIT.unavailable, text));
+    };
+    let timer = setTimeout(onSilence, commandMs);
     try {
-      for await (const piece of stream) yield this.#read(response, piece);
+      for await (const piece of stream) {
+        clearTimeout(timer);
+        yield this.#read(response, piece);
+        timer = setTimeout(onSilence, commandMs);
+      }
     } catch (error) {
       throw isServiceError(error) ? this.#errorOf(error) : error;
+    } finally {
+      clearTimeout(timer);
+      // An open call keeps the process running. Cancelling it causes one more error.
+      stream.on("error", () => undefined).cancel();
     }
   }
 

@@ -66,7 +66,8 @@ async function receive(pieces: AsyncIterable<Piece>, file: string): Promise<void
   try {
     let remaining: number | null = null;
     for await (const { blob, remaining_bytes } of pieces) {
-      await target.write(blob);
+      // Unlike `write`, this fails if only a part has room.
+      await target.appendFile(blob);
       remaining = remaining_bytes;
     }
     if (remaining !== 0) throw new UserError(EXIT.unavailable, "the snapshot ended before it was complete. Try again.");
