@@ -99,12 +99,17 @@ async function start<S extends Signature>(
   demandProtocol(identity, options);
   demandFirst(options.dataDir, identity, known !== null);
   const setup = setupOf(options, identity);
+  let onCorrupt: (error: Error) => void = () => undefined;
+  const corrupted = new Promise<Error>((resolve) => {
+    onCorrupt = resolve;
+  });
   const storage = await openStorage({
     directory: options.dataDir,
     identity: { clusterId: identity.clusterId, memberId: identity.memberId },
     layout: runnable.layout,
     cacheBytes: memoryShares().cacheBytes,
     sync: options.sync,
+    onCorrupt,
   });
   let recording: Recording<S> | null = null;
   try {
@@ -129,6 +134,7 @@ async function start<S extends Signature>(
       identity,
       admission,
       storage,
+      corrupted,
       clientTls,
       peerTls,
       spans: await openSpans(),
@@ -204,6 +210,8 @@ function recordingOf<S extends Signature>(
 type Given<S extends Signature> = MemberParts<S> & {
   readonly telemetry: Telemetry;
   readonly admission: AdmissionRecord;
+  /** Resolves when a damaged page is read. */
+  readonly corrupted: Promise<Error>;
   readonly clientTls: TlsIdentity | null;
   readonly peerTls: TlsIdentity | null;
 };
@@ -276,6 +284,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
       announce(reason);
     });
   };
+  void given.corrupted.then(fail);
   const complaints = new RateLimitedLog(log, "a connection from a client was ended");
   try {
     const started = openMember(given, peers, admission, () => clientUrls, fail);

@@ -15,6 +15,7 @@ import type { Parts, StoredRuns } from "../pages/page.ts";
 import { Backlog } from "./backlog.ts";
 import type { Operation } from "./database.ts";
 import { corrupt } from "./error.ts";
+import type { StorageError } from "./error.ts";
 import { PageCache } from "./page-cache.ts";
 import type { CachedRuns } from "./page-cache.ts";
 import { PlainChunks } from "./plain-chunks.ts";
@@ -30,6 +31,8 @@ export type PageStoreOptions = {
   readonly nextId: () => number;
   readonly read: (key: Buffer) => Buffer | null;
   readonly commit: (operations: readonly Operation[]) => Promise<void>;
+  /** Called before the reader of a damaged page gets the error. */
+  readonly onCorrupt?: ((error: StorageError) => void) | undefined;
 };
 
 /** How long pages are encoded in one turn. A limit in bytes would not do: small entries take much longer than large ones. */
@@ -177,7 +180,9 @@ export class PageStore {
   }
 
   #fault({ id }: StoredPage, what: string): Error {
-    return corrupt(this.#options.directory, `${describe({ type: "page", number: id })} ${what}`);
+    const error = corrupt(this.#options.directory, `${describe({ type: "page", number: id })} ${what}`);
+    this.#options.onCorrupt?.(error);
+    return error;
   }
 
   /** LMDB must not be called once it is closed. */

@@ -29,6 +29,8 @@ export type StorageOptions<D> = {
   readonly cacheBytes?: number;
   /** False omits every flush, so that a crash of the machine loses and damages data: for tests that must notice that. */
   readonly sync: boolean;
+  /** Called when a damaged page is read, whatever its reader does with the error. The node has to stop then. */
+  readonly onCorrupt?: (error: StorageError) => void;
 };
 
 export type Storage<D> = {
@@ -113,7 +115,7 @@ export async function openHeld<D>(options: StorageOptions<D>, release: () => Pro
 }
 
 async function start<D>(
-  { directory, identity, layout, sync, cacheBytes = CACHE_BYTES }: StorageOptions<D>,
+  { directory, identity, layout, sync, cacheBytes = CACHE_BYTES, onCorrupt }: StorageOptions<D>,
   contents: Contents | null,
   database: Records,
   release: () => Promise<void>,
@@ -125,7 +127,7 @@ async function start<D>(
   };
   const nextId = (): number => (number += 1);
   const read = (key: Buffer): Buffer | null => database.read(key);
-  const pages = new PageStore({ directory, cacheBytes, nextId, read, commit: commitBeside });
+  const pages = new PageStore({ directory, cacheBytes, nextId, read, commit: commitBeside, onCorrupt });
   const numbers: Numbers = { next: nextId, of: (chunks) => pages.numbersOf(chunks) };
   // Finds errors in the data before anything is written.
   const found = foundIn(contents, pages);

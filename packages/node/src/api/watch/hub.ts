@@ -10,6 +10,7 @@
  */
 
 import type { Backend } from "../../server/backend.ts";
+import { StorageError } from "../../storage/error.ts";
 import { compactedOf, eventsSince, revisionOf } from "../../store/index.ts";
 import type { Events, Slices, StoreState } from "../../store/index.ts";
 import { TURN_MS } from "../in-turns.ts";
@@ -104,6 +105,8 @@ export class WatchHub {
   /** The rest of a slice of history. */
   #catchingUp: { readonly session: WatchSession; readonly slices: Slices<void> } | null = null;
   #turn: NodeJS.Immediate | null = null;
+  /** Whether events could not be read. Delivering later ones would leave a gap. */
+  #isHalted = false;
 
   /** @param fragmentBytes the size of the responses to watchers that ask for fragments */
   constructor(backend: Backend, fragmentBytes: number) {
@@ -148,7 +151,7 @@ export class WatchHub {
 
   /** Whether the watcher has received all events up to `revision`. */
   isUpToDate(watcher: Watcher): boolean {
-    return this.#delivery === null && this.#synced.has(watcher) && watcher.next <= this.revision + 1;
+    return !this.#isHalted && this.#delivery === null && this.#synced.has(watcher) && watcher.next <= this.revision + 1;
   }
 
   /** Called when the session has room to send. */
@@ -206,6 +209,7 @@ export class WatchHub {
 
   #deliverInTurns(): void {
     this.#deliveryTurn = null;
+    if (this.#isHalted) return;
     const end = performance.now() + TURN_MS;
     for (;;) {
       if (this.#delivery === null) {
@@ -213,13 +217,26 @@ export class WatchHub {
         if (store === undefined) break;
         this.#delivery = this.#deliver(store);
       }
-      if (this.#delivery.next().done === true) this.#delivery = null;
+      const step = this.#advance(this.#delivery);
+      if (step === "halted") return;
+      if (step === "done") this.#delivery = null;
       else if (performance.now() >= end) {
         this.#deliveryTurn = setImmediate(() => this.#deliverInTurns());
         return;
       }
     }
     for (const session of this.#wantingProgress) session.reportWantedProgress();
+  }
+
+  /** Runs one slice. Storage reports a damaged page to the node, which then stops. */
+  #advance(slices: Slices<void>): "more" | "done" | "halted" {
+    try {
+      return slices.next().done === true ? "done" : "more";
+    } catch (error) {
+      if (!(error instanceof StorageError) || error.fault !== "corrupt") throw error;
+      this.#isHalted = true;
+      return "halted";
+    }
   }
 
   *#deliver(store: StoreState): Slices<void> {
@@ -254,9 +271,10 @@ export class WatchHub {
 
   #takeTurn(): void {
     this.#turn = null;
+    if (this.#isHalted) return;
     const current = this.#catchingUp ?? this.#nextInLine();
     if (current === null) return;
-    this.#catchingUp = current.slices.next().done === true ? null : current;
+    this.#catchingUp = this.#advance(current.slices) === "done" ? null : current;
     if (this.#catchingUp === null && !current.session.isPaused) this.wake(current.session);
     if (this.#catchingUp !== null || this.#waiting.size > 0) this.#turn ??= setImmediate(() => this.#takeTurn());
   }
