@@ -91,10 +91,19 @@ function hasAddresses(): boolean {
   }
 }
 
+/** The table of readers has at least this size. */
+const LOCK_BYTES = 8192;
+
+/** Whether LMDB needs no space for its table of readers. A file that was only extended has a length, but no blocks yet. */
+function hasLockFile(directory: string): boolean {
+  const found = statSync(join(directory, "lock.mdb"), { throwIfNoEntry: false });
+  return found !== undefined && found.size >= LOCK_BYTES && found.blocks > 0;
+}
+
 function openLmdb(directory: string, sync: boolean) {
   try {
     // LMDB's binding ends the process by a signal if it can't create its files.
-    if (sizeOf(directory) === 0 && !hasRoom(directory))
+    if ((sizeOf(directory) === 0 || !hasLockFile(directory)) && !hasRoom(directory))
       throw Object.assign(new Error("no space for its files"), { code: "ENOSPC" });
     return open<Buffer, Buffer>({
       path: directory,
