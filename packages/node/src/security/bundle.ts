@@ -14,6 +14,11 @@ export function blocksOf(pem: string): readonly (string | null)[] {
   return [...pem.matchAll(BLOCK)].map(([block, rest]) => (rest === undefined ? null : block));
 }
 
+/** The whole certificates of a text that was checked before. */
+export function certificatesIn(pem: string): readonly X509Certificate[] {
+  return blocksOf(pem).flatMap((block) => (block === null ? [] : [new X509Certificate(block)]));
+}
+
 /** The last result of `trustedOf`, which each attempt to connect needs. A system's bundle takes long to parse. */
 let last: { readonly pem: string; readonly trusted: readonly string[] } | null = null;
 

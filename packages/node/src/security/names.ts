@@ -8,6 +8,7 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
+import { certificatesIn } from "./bundle.ts";
 import type { TlsIdentity } from "./tls.ts";
 
 /** The OpenSSL codes with more specific reasons than an unknown CA. */
@@ -50,6 +51,10 @@ export function nameFault(socket: Socket, tls: TlsIdentity | null): string | nul
     return null;
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return "a certificate is required, but there is none";
+  return allowedNameFault(certificate, tls);
+}
+
+function allowedNameFault(certificate: X509Certificate, tls: TlsIdentity): string | null {
   if (tls.allowedCommonName !== null && certificate.toLegacyObject().subject.CN !== tls.allowedCommonName) {
     return `the certificate does not have the allowed common name: ${subjectOf(certificate)}`;
   }
@@ -81,6 +86,27 @@ export function ownHostFault({ cert }: TlsIdentity, urls: readonly string[]): st
   const others = hosts.filter((host) => !isFor(certificate, host));
   if (others.length === 0) return null;
   return `the certificate is for ${namesOf(certificate)}, but others connect to ${others.join(", ")}`;
+}
+
+/** Why a member with the same CAs and allowed names would refuse this member's certificate; null if it would not. */
+export function ownTrustFault(tls: TlsIdentity): string | null {
+  const [certificate, ...chain] = certificatesIn(tls.cert);
+  if (certificate === undefined) return null;
+  if (tls.ca === null || leadsTo(certificatesIn(tls.ca), certificate, chain)) return allowedNameFault(certificate, tls);
+  const issuer = certificate.issuer.replaceAll("\n", ", ");
+  return `the certificate is not signed by a CA that this member trusts: its issuer is ${issuer}`;
+}
+
+/** Whether signatures lead from `certificate` to a trusted one, through those of `chain` in any order. */
+function leadsTo(
+  trusted: readonly X509Certificate[],
+  certificate: X509Certificate,
+  chain: readonly X509Certificate[],
+): boolean {
+  const isIssuer = (ca: X509Certificate): boolean => certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
+  if (trusted.some((ca) => ca.raw.equals(certificate.raw) || isIssuer(ca))) return true;
+  const rest = chain.filter((ca) => !isIssuer(ca));
+  return chain.some((ca) => isIssuer(ca) && leadsTo(trusted, ca, rest));
 }
 
 function isFor(certificate: X509Certificate, host: string): boolean {

@@ -3,9 +3,10 @@ import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { until } from "../peers/fixture.ts";
 import { filesIn, folderWith, makeCa, makePair, tlsOf } from "./fixture.ts";
+import type { Pair } from "./fixture.ts";
 import { watchTls } from "./renewal.ts";
 import type { Renewal } from "./renewal.ts";
-import type { TlsIdentity } from "./tls.ts";
+import type { TlsFiles, TlsIdentity } from "./tls.ts";
 
 const ca = await makeCa();
 const pair = await makePair({ ca });
@@ -27,17 +28,17 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-async function watch(inUse = pair, urls: readonly string[] = []): Promise<Watched> {
+async function watch(inUse = pair, urls?: readonly string[], more: Partial<TlsFiles> = {}): Promise<Watched> {
   const folder = folderWith({ "cert.pem": inUse.cert, "key.pem": inUse.key, "ca.pem": ca.cert });
   folders.push(folder);
   const watched: Watched = { folder, renewed: [], infos: [], warnings: [] };
-  const files = filesIn(folder);
+  const files = filesIn(folder, more);
   renewals.push(
     watchTls({
       files,
       inUse: tlsOf(inUse, ca),
       everyMs: 2,
-      urls: () => urls,
+      ...(urls === undefined ? {} : { urls: () => urls }),
       log: {
         info: (details, message) => void watched.infos.push({ details, message }),
         warn: (details, message) => void watched.warnings.push({ details, message }),
@@ -126,4 +127,36 @@ test("a certificate for another host is reported at once, though open connection
   expect(watched.warnings.filter(({ message }) => message !== CANT_BE_USED)).toEqual([warning]);
   // So is one that the member starts with.
   expect((await watch(elsewhere, urls)).warnings).toEqual([warning]);
+});
+
+/** The warnings about a renewed certificate that was taken. */
+async function warningsFor({ cert, key }: Pair, urls?: readonly string[], more?: Partial<TlsFiles>): Promise<Line[]> {
+  const watched = await watch(pair, urls, more);
+  write(watched, { "key.pem": key, "cert.pem": cert });
+  await until(() => watched.renewed.length > 0);
+  return watched.warnings.filter(({ message }) => message !== CANT_BE_USED);
+}
+
+const URLS = ["https://127.0.0.1:2380"];
+// The name of the trusted one, with another key.
+const foreign = await makePair({ ca: await makeCa() });
+
+test.each<[string, Pair, Partial<TlsFiles>]>([
+  ["does not have the allowed common name: CN=later", later, { allowedCommonName: "member" }],
+  ["is not valid for the allowed host name", later, { allowedHostname: "chief.test" }],
+  ["is not signed by a CA that this member trusts: its issuer is CN=Test CA", foreign, {}],
+])("a member's certificate is taken with a warning if it %s", async (reason, renewed, more) => {
+  expect(await warningsFor(renewed, URLS, more)).toEqual([
+    {
+      details: { reason: expect.stringContaining(reason) },
+      message: "members with the same settings as this one refuse its certificate",
+    },
+  ]);
+});
+
+test("a chain to the trusted CA gives no warning, nor does another CA on the port for clients", async () => {
+  const mid = await makeCa("Mid", { ca });
+  const { cert, key } = await makePair({ ca: mid });
+  expect(await warningsFor({ cert: `${cert}\n${mid.cert}`, key }, URLS, { allowedCommonName: "member" })).toEqual([]);
+  expect(await warningsFor(foreign)).toEqual([]);
 });

@@ -4,7 +4,7 @@
  */
 
 import { X509Certificate } from "node:crypto";
-import { ownHostFault } from "./names.ts";
+import { ownHostFault, ownTrustFault } from "./names.ts";
 import { identityOf, readTls, TlsError } from "./tls.ts";
 import type { TlsFiles, TlsIdentity, TlsTexts } from "./tls.ts";
 
@@ -13,7 +13,7 @@ export type RenewalOptions = {
   readonly inUse: TlsIdentity;
   readonly log: { info(details: object, message: string): void; warn(details: object, message: string): void };
   readonly everyMs?: number;
-  /** Where others connect with this certificate, if one for another host is to be reported. */
+  /** For the certificate for members: where they connect. One that they would refuse is then reported. */
   readonly urls?: () => readonly string[];
   /** Called when the files have new, valid content. */
   readonly onRenewed: (tls: TlsIdentity) => void;
@@ -36,14 +36,7 @@ export function watchAllTls(
   });
 }
 
-export function watchTls({
-  files,
-  inUse,
-  log,
-  everyMs = EVERY_MS,
-  urls = () => [],
-  onRenewed,
-}: RenewalOptions): Renewal {
+export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewed }: RenewalOptions): Renewal {
   const { certFile } = files;
   let current = inUse;
   let end = endOf(inUse);
@@ -59,11 +52,16 @@ export function watchTls({
   };
 
   /** Open connections stay after a renewal, so only a warning shows that new ones will fail. */
-  const checkHost = (): void => {
+  const checkForMembers = (): void => {
+    if (urls === undefined) return;
     const reason = ownHostFault(current, urls());
     if (reason !== null) log.warn({ reason }, "others can't connect to this member with its certificate");
+    // Not an error, since the others may have other settings.
+    const doubt = ownTrustFault(current);
+    if (doubt !== null)
+      log.warn({ reason: doubt }, "members with the same settings as this one refuse its certificate");
   };
-  checkHost();
+  checkForMembers();
 
   const take = (texts: TlsTexts): void => {
     const of = keyOf(texts);
@@ -83,7 +81,7 @@ export function watchTls({
     for (const warning of warnings) log.warn({}, warning);
     [end, said, hasExpired] = [endOf(current), null, false];
     log.info({ certFile, validTo: end.toUTCString() }, "took a renewed certificate");
-    checkHost();
+    checkForMembers();
     onRenewed(current);
   };
 
