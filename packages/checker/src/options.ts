@@ -31,6 +31,10 @@ export const func: Check = (value, place) => {
   if (typeof value !== "function") reject(place, value, "a function");
 };
 
+export const yesOrNo: Check = (value, place) => {
+  if (typeof value !== "boolean") reject(place, value, "true or false");
+};
+
 export const list: Check = (value, place) => {
   if (!Array.isArray(value)) reject(place, value, "a list");
 };

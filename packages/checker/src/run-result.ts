@@ -78,6 +78,8 @@ export interface RunResult extends Progress {
   readonly calls: number;
   /** Whether the constraint kept states from being explored. Their successors are unknown. */
   readonly isConstrained: boolean;
+  /** Set if it was not shown that what must happen also does when each delivery consumes its message, see `Network.consumes`. */
+  readonly keepsMessages?: true;
   /** The number of quiescent states; 0 if no property is about them. */
   readonly quiescent: number;
   /** The budgets of timers by name, and the timers that were set. */

@@ -12,6 +12,7 @@ import { DiskError, withDisk } from "./disk/disk-errors.ts";
 import { DiskSearch } from "./disk/disk-search.ts";
 import type { DiskPlace } from "./disk/disk-search.ts";
 import { keepEngineWarm } from "./keep-engine-warm.ts";
+import { consuming, CONSUMING_STATES_MAX, inViewOf } from "./kept-messages.ts";
 import { RecordedSystem } from "./liveness/recorded-system.ts";
 import { resultsOfRuns } from "./liveness/results.ts";
 import type { Model } from "./model/model.ts";
@@ -19,7 +20,7 @@ import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
 import type { CheckpointPlace } from "./checkpoint/checkpoints.ts";
 import { Reduction } from "./reductions/reduction.ts";
 import { CALL_MILLISECONDS_MAX, latenessOf, runUntilStopped } from "./call-timeout.ts";
-import { resultOf } from "./run-result.ts";
+import { isComplete, resultOf } from "./run-result.ts";
 import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
 import { pileIn } from "./report/pile.ts";
 import { systemOf } from "./subject.ts";
@@ -74,6 +75,27 @@ export async function run(
   subject: Cluster | Model,
   limits: RunLimits = {},
   onProgress: (progress: Progress) => void = () => {},
+  signal?: AbortSignal,
+  share?: Share,
+): Promise<RunResult> {
+  const end = performance.now() + (limits.millisecondsMax ?? Number.POSITIVE_INFINITY);
+  const result = await search(subject, limits, onProgress, signal, share);
+  // One of several searches may not have reached what others have.
+  const mayHold = share === undefined ? result.verdict === "holds" : isComplete(result);
+  const variant = mayHold ? consuming(subject) : null;
+  if (variant === null) return result;
+  const own = {
+    statesMax: CONSUMING_STATES_MAX,
+    millisecondsMax: end - performance.now(),
+    noticesMissingFields: false,
+  };
+  return inViewOf(result, await search(variant, own, () => {}, signal));
+}
+
+async function search(
+  subject: Cluster | Model,
+  limits: RunLimits,
+  onProgress: (progress: Progress) => void,
   signal?: AbortSignal,
   share?: Share,
 ): Promise<RunResult> {

@@ -2,7 +2,7 @@
 
 import { nodeId } from "@quorate/core";
 import type { Effect, NodeId, Plain, Protocol, Receive, Request, Signature, State, Timeout } from "@quorate/core";
-import { anything, budget, each, fields, func, list, oneOf } from "../options.ts";
+import { anything, budget, each, fields, func, list, oneOf, yesOrNo } from "../options.ts";
 import type { Check } from "../options.ts";
 import { PROPERTY_CHECKS } from "../properties.ts";
 import type { Properties } from "../properties.ts";
@@ -44,6 +44,13 @@ export interface Network {
   readonly duplication: Budget;
   /** How often a message may be lost. */
   readonly loss: Budget;
+  /**
+   * Whether each delivery takes its message out of the network, as on fifo links. By default, without order, a message stays in flight
+   * if its receiver ignores it, or with unlimited duplication. That has far fewer states and misses none that matters for safety. But a
+   * message that came too early then arrives again, so a protocol may seem to make progress that does not. Unless this is given, a
+   * short second search looks for that.
+   */
+  readonly consumes?: boolean;
   /** Pairs of nodes without a link between them, in the whole run: all messages from one to the other are lost. */
   readonly cut?: readonly (readonly [string, string])[];
 }
@@ -99,7 +106,7 @@ export interface Fairness {
   readonly persist?: Strength;
   /** Each client's next request. By default `"weak"`. */
   readonly request?: Strength;
-  /** Each timer of each node. By default `"weak"`: a timer fires unless it is cleared or the node goes down. */
+  /** Each timer of each node. By default `"weak"`: a timer that keeps running fires, however often it is set again. */
   readonly timeout?: Strength;
   /** The end of a partition. By default `"none"`: it may last for ever. */
   readonly heal?: Strength;
@@ -274,6 +281,7 @@ const checkOptions = fields<Cluster["options"]>({
     order: oneOf("none", "fifo"),
     duplication: budget,
     loss: budget,
+    consumes: yesOrNo,
     cut: list,
   }),
   faults: fields<Faults>({
@@ -368,7 +376,7 @@ export function networkOf(options: Cluster["options"]): Network {
   const { links = "reliable", order = "none" } = options.network ?? {};
   const usual = links === "reliable" ? 0 : "unlimited";
   const { duplication = usual, loss = usual } = options.network ?? {};
-  return { order, duplication, loss };
+  return { order, duplication, loss, consumes: order === "fifo" || options.network?.consumes === true };
 }
 
 /** How fair the delivery of messages is by default. */

@@ -267,8 +267,9 @@ export class SuccessorWriter {
         hi += messageHi[fresh] as number;
       }
       if (index === length) break;
+      const isSentAgain = sent < sendsEnd && sends[sent] === envelope;
       while (sent < sendsEnd && sends[sent] === envelope) sent++;
-      if (index === place) {
+      if (index === place && !isSentAgain) {
         lo -= messageLo[envelope] as number;
         hi -= messageHi[envelope] as number;
       } else {

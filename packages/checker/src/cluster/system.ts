@@ -95,8 +95,9 @@ export class ClusterSystem implements System, ClusterLayout {
   readonly #actions: ClusterActions;
   readonly #options: NodeOptions;
   readonly #sides: Sides;
-  /** Whether the network is a set, so that delivery removes nothing. */
-  readonly #isSet: boolean;
+  /** Whether each delivery takes its message out of the network; and whether none does. */
+  readonly #consumes: boolean;
+  readonly #keepsAll: boolean;
   readonly #forgeries: Forgeries;
   readonly #loss: BudgetLine;
   readonly #duplication: BudgetLine;
@@ -127,7 +128,9 @@ export class ClusterSystem implements System, ClusterLayout {
     this.#hasher = hasher;
     this.conditions = new ConditionsTable(options, hasher);
     this.links = network.order === "fifo" ? new Links(this.nodeNames, this.outcomes, hasher) : null;
-    this.#isSet = network.order === "none" && network.duplication === "unlimited";
+    const isSet = network.order === "none" && network.duplication === "unlimited";
+    this.#consumes = network.consumes === true;
+    this.#keepsAll = isSet && !this.#consumes;
     this.#loss = this.conditions.line("loss");
     this.#duplication = this.conditions.line("duplication");
     this.#loses = network.loss !== 0;
@@ -159,7 +162,7 @@ export class ClusterSystem implements System, ClusterLayout {
       conditions: this.conditions.table,
       counts: this.#clients.counts,
       links: this.links,
-      isSet: this.#isSet,
+      isSet,
       options: this.#options,
     });
 
@@ -403,10 +406,10 @@ export class ClusterSystem implements System, ClusterLayout {
     if (cut !== null && cut[this.outcomes.senders[envelope] as number] !== cut[receiver]) return false;
     const idle = this.outcomes.records[outcome * RECORD + IS_IDLE] === 1;
     let found = false;
-    if (!idle || this.links !== null) {
-      found = this.#deliver(sink, receiver, envelope, outcome, this.#isSet ? NONE : place, conditions);
+    if (!idle || this.#consumes) {
+      found = this.#deliver(sink, receiver, envelope, outcome, this.#keepsAll ? NONE : place, conditions);
     }
-    if (idle || this.#isSet || !this.#duplicates) return found;
+    if (idle || this.#keepsAll || !this.#duplicates) return found;
     const duplicated = this.conditions.spend(conditions, this.#duplication);
     if (duplicated === ABSENT) return found;
     const action = this.#actions.message("duplicate", envelope);

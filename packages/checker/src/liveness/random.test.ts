@@ -22,10 +22,13 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
   const sample = new RunsSample();
   const property = fc.asyncProperty(
     fc
-      .constantFrom("none" as const, "fifo" as const)
-      .chain((order) =>
-        fc.constantFrom(0, 1, "unlimited" as const).chain((loss) => randomCluster({ order, loss, duplication: 0 })),
-      ),
+      .record({
+        order: fc.constantFrom("none" as const, "fifo" as const),
+        loss: fc.constantFrom(0, 1, "unlimited" as const),
+        duplication: fc.constantFrom(0, 0, "unlimited" as const),
+        consumes: fc.boolean(),
+      })
+      .chain(randomCluster),
     runsTable,
     async ({ subject }, table) => {
       await sample.compare(withRuns(subject(), table), STATES_MAX);

@@ -234,8 +234,8 @@ export function naiveCluster(
       const idle = released.length === 0 && encode(now) === encode(receiver);
       const kept = input(state, to, receiver, received);
       const consumed = input(without(state, index), to, receiver, received);
-      const stays = network.order === "none" && network.duplication === "unlimited";
-      if (!idle || network.order === "fifo") {
+      const stays = network.consumes !== true && network.duplication === "unlimited";
+      if (!idle || network.consumes === true) {
         const task = owed("deliver", encode(envelope));
         transitions.push({ action: `deliver ${message.type}`, state: stays ? kept : consumed, task });
       }

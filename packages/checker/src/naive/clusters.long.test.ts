@@ -8,8 +8,10 @@ const STATES_MAX = 150;
 const RUNS = 16;
 const BUDGETS = [0, 1, "unlimited"] as const;
 
-const networks = (["none", "fifo"] as const).flatMap((order) =>
-  BUDGETS.flatMap((duplication) => BUDGETS.map((loss): Network => ({ order, duplication, loss }))),
+const KINDS = [{ order: "none" }, { order: "none", consumes: true }, { order: "fifo" }] as const;
+
+const networks = KINDS.flatMap((kind) =>
+  BUDGETS.flatMap((duplication) => BUDGETS.map((loss): Network => ({ ...kind, duplication, loss }))),
 );
 
 /**
@@ -33,7 +35,7 @@ function compare(subject: Cluster, sample: Sample): void {
 describe("the engine and the naive explorer find the same in random clusters", () => {
   const sample = new Sample();
 
-  test.each(networks)("with order $order, duplication $duplication, loss $loss", (network) => {
+  test.each(networks)("with order $order, duplication $duplication, loss $loss, consumes $consumes", (network) => {
     fc.assert(
       fc.property(randomCluster(network), ({ subject }) => compare(subject(), sample)),
       { numRuns: RUNS },

@@ -10,8 +10,9 @@ export function reasonAgainstPruning(system: System): string | null {
   if (!(system instanceof ClusterSystem)) return "a model has no network";
   if (system.hasForgeries) return "messages may be forged";
   const options: Cluster["options"] = system.options;
-  const { order, loss, duplication } = networkOf(options);
+  const { order, loss, duplication, consumes } = networkOf(options);
   if (order === "fifo") return "links keep the order of messages";
+  if (consumes === true) return "with network.consumes, each of them is delivered";
   if (system.quiescent.length > 0 && duplication === "unlimited") {
     return "with unlimited duplication, a state may be quiescent because of them";
   }

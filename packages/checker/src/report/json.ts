@@ -44,6 +44,7 @@ export function resultJson(
     ...(differences.length === 0 ? {} : { differences }),
     ...((result.missingFields ?? []).length === 0 ? {} : { warnings: result.missingFields }),
     ...(isConstrained ? { constrained: true } : {}),
+    ...(result.keepsMessages === true ? { keepsMessages: true } : {}),
     collisionProbability: collisionProbability.optimistic,
   });
 }

@@ -42,6 +42,9 @@ export function reportProperties(console: Console, result: RunResult): void {
     console.report(`  ${mark}  ${kind.padEnd(width)} ${name}: ${verdict}${where}`);
     if (valency !== undefined) for (const line of labelLines(valency)) console.report(`        ${line}`);
   }
+  if (result.keepsMessages === true) {
+    console.report("  Not judged: runs in which a delivered message is needed again. See network.consumes.");
+  }
   const isBounded = properties.some((property) => property.verdict === "holds" && property.isBounded === true);
   // With a constraint, that may be the reason.
   if (!isBounded || isConstrained || timers.set.length === 0 || timers.lengths !== null) return;

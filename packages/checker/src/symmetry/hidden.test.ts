@@ -165,7 +165,7 @@ describe("with other reductions, after the first search in full", () => {
     await expectRefused(
       (ada, bob) => {
         const nodes = { ada: worker(ada), bob: worker(bob), x: counter(9), y: counter(9), z: counter(9) };
-        return cluster({ ...asked, nodes, faults: { crashRecovery: 1 } });
+        return cluster<Signature>({ ...asked, nodes, faults: { crashRecovery: 1 } });
       },
       "all",
       "not sets",

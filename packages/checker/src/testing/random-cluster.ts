@@ -195,7 +195,11 @@ function clusterOf(table: ClusterTable, network: Network, isSymmetric: boolean):
   const faults = table.isByzantine && !isSymmetric ? { ...table.faults, byzantine: ["n10"] } : table.faults;
   return cluster<S, Histories>({
     nodes: Object.fromEntries(nodes),
-    network: { ...network, cut: table.isCut && !isSymmetric ? [peers.slice(0, 2) as [NodeId, NodeId]] : [] },
+    network: {
+      consumes: false,
+      ...network,
+      cut: table.isCut && !isSymmetric ? [peers.slice(0, 2) as [NodeId, NodeId]] : [],
+    },
     faults,
     timeouts,
     persistence,

@@ -43,6 +43,7 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     calls: sum(({ calls }) => calls),
     isConstrained: results.some(({ isConstrained }) => isConstrained),
     ...(isWhole ? { missingFields: sentencesOf(results.flatMap(({ fieldsSeen }) => fieldsSeen ?? [])) } : {}),
+    ...(results.some(({ keepsMessages }) => keepsMessages === true) ? { keepsMessages: true } : {}),
     quiescent: sum(({ quiescent }) => quiescent),
     reduction: null,
     timers: {

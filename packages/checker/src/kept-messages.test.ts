@@ -1,0 +1,97 @@
+/** Protocols that only make progress if a delivered message arrives once more; worked out by hand. */
+
+import { nodeId } from "@quorate/core";
+import type { Effect, Input, Protocol, Signature } from "@quorate/core";
+import { describe, expect, test } from "vitest";
+import { cluster } from "./cluster/cluster.ts";
+import type { Cluster, ClusterOptions, ClusterState, Network } from "./cluster/cluster.ts";
+import { CONSUMING_STATES_MAX } from "./kept-messages.ts";
+import { collected } from "./report/console.ts";
+import { reportProperties } from "./report/text.ts";
+import { run } from "./run.ts";
+import { runInParts } from "./testing/in-parts.ts";
+
+type Counter = Signature & { readonly volatile: number };
+type Options = Partial<ClusterOptions<Counter, Record<never, never>>>;
+
+const ben = nodeId("ben");
+const go: Effect<Counter> = { type: "send", to: ben, message: { type: "go" }, after: "now" };
+const DONE = 2;
+const done = (s: ClusterState<Counter>): boolean => s.node(ben).state?.volatile === DONE;
+
+/** Ben sends himself `go` once, at the start. */
+function lone(
+  next: (n: number, input: Input<Counter>) => number,
+  options: Options,
+  again: readonly Effect<Counter>[] = [],
+): Cluster {
+  const protocol: Protocol<Counter> = {
+    name: "counter",
+    initial: () => null,
+    start: () => ({ state: { durable: null, volatile: 0 }, effects: [go] }),
+    step: (_, { volatile }, input) => ({ state: { durable: null, volatile: next(volatile, input) }, effects: again }),
+  };
+  return cluster<Counter, Record<never, never>>({ nodes: { ben: { protocol, config: null } }, ...options });
+}
+
+const clients = { client: { to: [ben], requests: [{ type: "prepare" }] } };
+/** Drops `go` until the client has prepared him. */
+const early = (options: Options): Cluster =>
+  lone((n, { type }) => (type === "request" ? 1 : n === 1 ? DONE : n), { clients, ...options });
+/** Needs two inputs. */
+const counting = (options: Options): Cluster => lone((n) => Math.min(DONE, n + 1), options);
+
+const CLAIMS: readonly (readonly [string, Options])[] = [
+  ["quiescent", { quiescent: { done } }],
+  ["eventually", { eventually: { done } }],
+  ["leadsTo", { leadsTo: { done: [() => true, done] } }],
+  ["alwaysPossible", { alwaysPossible: { done } }],
+];
+
+describe.each<[string, (options: Options) => Cluster, Partial<Network>]>([
+  ["a message that comes too early", early, {}],
+  ["the same with unlimited duplication", early, { duplication: "unlimited" }],
+  ["a protocol that needs a duplicate", counting, { duplication: "unlimited" }],
+])("%s", (_, build, network) => {
+  test.each(CLAIMS)("is not taken for progress by %s", async (_kind, claim) => {
+    const found = await run(build({ ...claim, network }));
+    expect(found).toMatchObject({ verdict: "failed", properties: [{ name: "done", verdict: "unknown" }] });
+    expect(found.failure?.error.message).toMatch(/^done can fail.*consumes: true/);
+    expect(found.failure?.trace[1]?.action?.name).toBe("deliver go");
+
+    const consumed = await run(build({ ...claim, network: { ...network, consumes: true } }));
+    expect(consumed).toMatchObject({ verdict: "violated", properties: [{ verdict: "violated" }] });
+    const kept = await run(build({ ...claim, network: { ...network, consumes: false } }));
+    expect(kept).toMatchObject({ verdict: "holds", distinct: found.distinct, generated: found.generated });
+    expect(kept.keepsMessages).toBeUndefined();
+  });
+});
+
+test("reductions and several searches don't hide it", async () => {
+  const subject = early({ quiescent: { done } });
+  expect(await run(subject, { reduce: "all" })).toMatchObject({ verdict: "failed" });
+  expect(await runInParts(subject, 2, 1)).toMatchObject({ verdict: "failed" });
+});
+
+test("a deadlock after a message that came too early is found", async () => {
+  const network = { duplication: "unlimited" } as const;
+  const toggling = lone((n) => 1 - n, { network, deadlock: "forbidden" });
+  expect((await run(toggling)).failure?.error.message).toMatch(/^there is a deadlock/);
+});
+
+test("a message that is consumed and sent again by the same step stays in a set", async () => {
+  const network = { duplication: "unlimited", consumes: true } as const;
+  const insisting = lone((n) => Math.min(DONE, n + 1), { network, eventually: { done } }, [go]);
+  expect(await run(insisting)).toMatchObject({ verdict: "holds", distinct: 3 });
+});
+
+test("the report says so only if the second search has not seen all states", async () => {
+  const notesOn = async (end: number): Promise<readonly string[]> => {
+    const options: Options = { quiescent: { ends: () => true }, network: { duplication: "unlimited" } };
+    const result = await run(lone((n) => Math.min(end, n + 1), options));
+    expect(result.verdict).toBe("holds");
+    return collected((console) => reportProperties(console, result)).filter((line) => line.includes("Not judged"));
+  };
+  expect(await notesOn(10)).toEqual([]);
+  expect(await notesOn(CONSUMING_STATES_MAX)).toEqual([expect.stringContaining("network.consumes")]);
+});
