@@ -9,7 +9,7 @@ export const EXIT = {
   safety: 12,
   /** The command line is wrong. */
   usage: 64,
-  /** A step, an observer or a property threw, or is not pure. */
+  /** A step, an observer or a property threw, or is not pure; or the model assumes what is not so. */
   evaluation: 75,
   /** A spec, a manifest or a trace could not be loaded. */
   load: 150,

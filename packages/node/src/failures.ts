@@ -2,6 +2,7 @@
 
 import { AdmissionError } from "./admission/error.ts";
 import { ConfigError } from "./config/problems.ts";
+import { RecordingFileError } from "./recording/parts.ts";
 import { TlsError } from "./security/tls.ts";
 import { BootstrapError } from "./server/bootstrap.ts";
 import { IdentityError } from "./server/identity.ts";
@@ -26,7 +27,7 @@ const STORAGE: Readonly<Record<StorageFault, ExitCode>> = {
 };
 
 /** Errors in flags, certificates or the data directory. */
-const UNFIT = [TlsError, IdentityError, BootstrapError, AdmissionError, OlderCopyError] as const;
+const UNFIT = [TlsError, IdentityError, BootstrapError, AdmissionError, OlderCopyError, RecordingFileError] as const;
 
 /** The exit code and the message for an error. */
 export function endOf(error: unknown): { readonly exitCode: ExitCode; readonly message: string } {

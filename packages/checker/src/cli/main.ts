@@ -32,7 +32,7 @@ import type { RecordingOptions } from "./recording-command.ts";
 const EXIT_CODES = `
 Exit codes:
   0 all hold            10 not as expected     11 deadlock          12 safety violation
-  2 a limit was hit     64 wrong usage         75 a function of the spec threw or is not pure
+  2 a limit was hit     64 wrong usage         75 the spec threw, is not pure, or assumes too much
   150 a spec could not be loaded               153 system error`;
 
 /** Each worker has its own copy of the engine and its caches. */
