@@ -31,16 +31,17 @@ export type Wishes = {
 /** With `ca`, an intermediate CA. */
 export async function makeCa(
   name = "Test CA",
-  { ca, isServerOnly }: Pick<Wishes, "ca" | "isServerOnly"> = {},
+  { ca, notBefore, notAfter }: Pick<Wishes, "ca" | "notBefore" | "notAfter"> = {},
 ): Promise<Pair> {
   const { cert, private: key } = await generate([{ name: "commonName", value: name }], {
     keyType: "ec",
     algorithm: "sha256",
+    ...(notBefore === undefined ? {} : { notBeforeDate: notBefore }),
+    ...(notAfter === undefined ? {} : { notAfterDate: notAfter }),
     ...(ca === undefined ? {} : { ca }),
     extensions: [
       { name: "basicConstraints", cA: true, critical: true },
       { name: "keyUsage", keyCertSign: true, cRLSign: true, critical: true },
-      ...(isServerOnly === true ? [{ name: "extKeyUsage" as const, serverAuth: true }] : []),
     ],
   });
   return { cert, key };

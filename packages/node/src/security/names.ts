@@ -11,12 +11,15 @@ import { TLSSocket } from "node:tls";
 import { certificatesIn } from "./bundle.ts";
 import type { TlsIdentity } from "./tls.ts";
 
+const LACKS_ROOT = "can't be checked, since the file of trusted CAs lacks the root above the signing CA";
+
 /** The OpenSSL codes with more specific reasons than an unknown CA. */
 const TRUST_REASONS: ReadonlyMap<string, string> = new Map([
   ["CERT_HAS_EXPIRED", "has expired"],
   ["CERT_NOT_YET_VALID", "is not valid yet"],
   ["CERT_REVOKED", "was revoked"],
   ["INVALID_PURPOSE", "may not be used to connect, which needs the key usage clientAuth"],
+  ["UNABLE_TO_GET_ISSUER_CERT", LACKS_ROOT],
 ]);
 
 /**
@@ -92,21 +95,39 @@ export function ownHostFault({ cert }: TlsIdentity, urls: readonly string[]): st
 export function ownTrustFault(tls: TlsIdentity): string | null {
   const [certificate, ...chain] = certificatesIn(tls.cert);
   if (certificate === undefined) return null;
-  if (tls.ca === null || leadsTo(certificatesIn(tls.ca), certificate, chain)) return allowedNameFault(certificate, tls);
+  const trusted = certificatesIn(tls.ca ?? "");
+  if (tls.ca === null || leadsToRoot(trusted, certificate, chain)) return allowedNameFault(certificate, tls);
   const issuer = certificate.issuer.replaceAll("\n", ", ");
-  return `the certificate is not signed by a CA that this member trusts: its issuer is ${issuer}`;
+  const isSigned = [certificate, ...chain].some((one) => trusted.some((ca) => hasSigned(ca, one)));
+  const reason = isSigned ? LACKS_ROOT : "is not signed by a CA that this member trusts";
+  return `the certificate ${reason}: its issuer is ${issuer}`;
 }
 
-/** Whether signatures lead from `certificate` to a trusted one, through those of `chain` in any order. */
-function leadsTo(
+/**
+ * Whether signatures lead from `certificate` to a trusted root, through those of `chain` in any order. As in OpenSSL, only
+ * trusted CAs count above a trusted one.
+ */
+function leadsToRoot(
   trusted: readonly X509Certificate[],
   certificate: X509Certificate,
   chain: readonly X509Certificate[],
 ): boolean {
-  const isIssuer = (ca: X509Certificate): boolean => certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
-  if (trusted.some((ca) => ca.raw.equals(certificate.raw) || isIssuer(ca))) return true;
+  if (isRoot(certificate) && trusted.some((ca) => ca.raw.equals(certificate.raw))) return true;
+  const isIssuer = (ca: X509Certificate): boolean => hasSigned(ca, certificate);
+  if (trusted.some(isIssuer)) {
+    const above = trusted.filter((ca) => !isIssuer(ca));
+    return trusted.some((ca) => isIssuer(ca) && (isRoot(ca) || leadsToRoot(above, ca, [])));
+  }
   const rest = chain.filter((ca) => !isIssuer(ca));
-  return chain.some((ca) => isIssuer(ca) && leadsTo(trusted, ca, rest));
+  return chain.some((ca) => isIssuer(ca) && leadsToRoot(trusted, ca, rest));
+}
+
+function hasSigned(ca: X509Certificate, certificate: X509Certificate): boolean {
+  return certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
+}
+
+function isRoot({ subject, issuer }: X509Certificate): boolean {
+  return subject === issuer;
 }
 
 function isFor(certificate: X509Certificate, host: string): boolean {
