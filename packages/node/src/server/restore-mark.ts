@@ -6,10 +6,18 @@ import { systemError } from "../storage/error.ts";
 import { IdentityError } from "./identity.ts";
 import { flushFolder } from "./whole-file.ts";
 
-const FILE = "restoring";
+const FILE = "quorate-restore.unfinished";
 
 export function isRestoring(directory: string): boolean {
   return existsSync(join(directory, FILE));
+}
+
+/** For a marked directory in which a member has taken part, which can be neither served nor restored. */
+export function adviceOnMark(directory: string): string {
+  return (
+    `To start a member that has run there since the unfinished restore, remove ${join(directory, FILE)} only if you know ` +
+    "that its data are complete."
+  );
 }
 
 /** @throws IdentityError if a restore has begun in `directory` and has not finished */
@@ -17,7 +25,7 @@ export function demandRestored(directory: string): void {
   if (!isRestoring(directory)) return;
   throw new IdentityError(
     `A restore in ${directory} has not finished, so its data are incomplete. Run quorate snapshot restore again, with the ` +
-      "same directory.",
+      `same directory. ${adviceOnMark(directory)}`,
   );
 }
 

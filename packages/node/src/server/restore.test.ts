@@ -1,6 +1,15 @@
 /** Data of one protocol, restored for another; and restores that do not finish. */
 
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, onTestFinished, test } from "vitest";
@@ -12,6 +21,7 @@ import { isRemoved, keyCountOf, lessorTermOf, membersOf, storeMachine } from "..
 import { put } from "../store/testing/requests.ts";
 import { after } from "../store/testing/run.ts";
 import { LocalCluster } from "../testing/local-cluster.ts";
+import { demandRestored } from "./restore-mark.ts";
 import { restoreMember } from "./restore.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "quorate-restore-"));
@@ -58,6 +68,7 @@ test.each(protocolNames)("%s can begin with the data of any other protocol", asy
   await expect(restoreMember(store, { ...options, protocol })).resolves.toMatchObject({ protocol });
 });
 
+const MARK = "quorate-restore.unfinished";
 const raft = { ...options, protocol: "raft" };
 const contentOf = () => readdirSync(dataDir).map((name) => [name, statSync(join(dataDir, name)).mtimeMs]);
 
@@ -79,10 +90,10 @@ test.each(["admission.json.new", "member.json.new"])(
 
 test("a restore that was killed with torn files, or after its last file, can begin again", async () => {
   await restoreMember(after(put("a", "1")), raft);
-  writeFileSync(join(dataDir, "restoring"), "");
+  writeFileSync(join(dataDir, MARK), "");
   for (const file of ["data.mdb", "journal-1"]) truncateSync(join(dataDir, file), 100);
   await restoreMember(after(put("a", "1")), raft);
-  expect(readdirSync(dataDir)).not.toContain("restoring");
+  expect(readdirSync(dataDir)).not.toContain(MARK);
 });
 
 test.each([
@@ -91,7 +102,7 @@ test.each([
   [
     "has taken part in spite of the mark",
     () => {
-      writeFileSync(join(dataDir, "restoring"), "");
+      writeFileSync(join(dataDir, MARK), "");
       writeRecord(dataDir, newRecord("admitted", ""));
     },
     "belongs to a member already",
@@ -102,6 +113,25 @@ test.each([
   const before = contentOf();
   await expect(restoreMember(after(put("b", "2")), raft)).rejects.toThrow(message);
   expect(contentOf()).toEqual(before);
+});
+
+test("a user's file named restoring is kept", async () => {
+  mkdirSync(dataDir);
+  writeFileSync(join(dataDir, "restoring"), "mine");
+  await restoreMember(after(put("a", "1")), raft);
+  expect(readFileSync(join(dataDir, "restoring"), "utf8")).toBe("mine");
+});
+
+test("both refusals of a member's marked directory name the mark, and say when to remove it", async () => {
+  await restoreMember(after(put("a", "1")), raft);
+  writeRecord(dataDir, newRecord("admitted", ""));
+  await expect(restoreMember(after(), raft)).rejects.toThrow(/not there yet\.$/);
+  writeFileSync(join(dataDir, MARK), "");
+  const advice = `remove ${join(dataDir, MARK)} only if`;
+  expect(() => demandRestored(dataDir)).toThrow(advice);
+  await expect(restoreMember(after(), raft)).rejects.toThrow(advice);
+  rmSync(join(dataDir, MARK));
+  expect(() => demandRestored(dataDir)).not.toThrow();
 });
 
 test("a directory in use is left as it is", async () => {

@@ -25,7 +25,7 @@ import type { Member } from "../store/types.ts";
 import { BootstrapError, foundCluster } from "./bootstrap.ts";
 import { IDENTITY_FILE, readIdentity, writeIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
-import { isRestoring, markRestoring, unmarkRestoring } from "./restore-mark.ts";
+import { adviceOnMark, isRestoring, markRestoring, unmarkRestoring } from "./restore-mark.ts";
 
 /** The identity for the restored member. */
 export type RestoreOptions = Pick<NodeOptions, "name" | "dataDir" | "protocol" | "initialCluster" | "token">;
@@ -66,7 +66,10 @@ function demandNoMember(dataDir: string): void {
   const standing = readRecord(dataDir)?.standing;
   const isUnfinished = isRestoring(dataDir) && standing === "founding";
   if (standing === "admitted" || (hasIdentity && !isUnfinished)) {
-    throw new BootstrapError(`${dataDir} belongs to a member already. Give a directory that is not there yet.`);
+    const advice = isRestoring(dataDir) ? ` ${adviceOnMark(dataDir)}` : "";
+    throw new BootstrapError(
+      `${dataDir} belongs to a member already. Give a directory that is not there yet.${advice}`,
+    );
   }
 }
 
