@@ -58,6 +58,8 @@ export class Channel {
   #url = 0;
   #errors: PeerError[] = [];
   #failedRounds = 0;
+  /** Since when all attempts have failed while the other connection was open. */
+  #failingSince: number | null = null;
   #isBypassed = false;
   /** When an attempt last began early, since the peer had connected. */
   #peerUpAt = -Infinity;
@@ -92,7 +94,7 @@ export class Channel {
     return !this.#queue.isEmpty && performance.now() - state.since < this.#options.limits.orderWaitMs;
   }
 
-  /** Whether the last attempt failed while the other connection was open, which then takes this one's frames. */
+  /** Whether attempts have failed for `bypassAfterMs` while the other connection was open, which then takes this one's frames. */
   get isBypassed(): boolean {
     return this.#isBypassed;
   }
@@ -238,7 +240,9 @@ export class Channel {
     const url = urls[this.#url];
     if (url === undefined) {
       this.#onRoundFailed();
-      this.#isBypassed = this.#options.isPeerReached?.() === true;
+      const now = performance.now();
+      this.#failingSince = this.#options.isPeerReached?.() === true ? (this.#failingSince ?? now) : null;
+      this.#isBypassed = this.#failingSince !== null && now - this.#failingSince >= limits.bypassAfterMs;
       if (this.#isBypassed && this.#hasLost) this.#reportLoss();
       return;
     }
@@ -276,6 +280,7 @@ export class Channel {
   #onOpen(dialled: Dialled, url: string, features: readonly string[]): void {
     const { log, hello, limits } = this.#options;
     this.#state = { type: "open", dialled, url, since: performance.now(), features };
+    this.#failingSince = null;
     this.#isBypassed = false;
     this.#errors = [];
     this.#complaints.clear();

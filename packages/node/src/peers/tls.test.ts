@@ -2,7 +2,7 @@ import { connect as connectPlain } from "node:net";
 import { connect } from "node:tls";
 import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
-import { afterEach, beforeAll, expect, test } from "vitest";
+import { afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { makeCa, makePair, resume, tlsOf } from "../security/fixture.ts";
 import type { Pair } from "../security/fixture.ts";
 import type { TlsIdentity } from "../security/tls.ts";
@@ -10,6 +10,7 @@ import { frameOf } from "./frames.ts";
 import { PREFACE, refusal } from "./handshake.ts";
 import { SOON_MS, acquaint, closeAll, isConnected, openImpostor, openMember, until, warnings } from "./fixture.ts";
 import type { Member } from "./fixture.ts";
+import { peerLimits } from "./types.ts";
 
 let ca: Pair;
 let good: TlsIdentity;
@@ -233,7 +234,7 @@ test("a client that never finishes the handshake is disconnected", async () => {
 test("long messages use the open connection while an expired certificate prevents the second one", async () => {
   const old = tlsOf(await makePair({ ca, notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") }), ca);
   const losses: NodeId[] = [];
-  const options = { tls: good, features: ["new"], limits: { pingMs: SOON_MS } };
+  const options = { tls: good, features: ["new"], limits: { pingMs: SOON_MS, bypassAfterMs: 0 } };
   const a = await openMember("a", { ...options, onLoss: (peer) => void losses.push(peer) });
   const b = await openMember("b", options);
   acquaint(a, b);
@@ -257,4 +258,26 @@ test("long messages use the open connection while an expired certificate prevent
   await until(() => b.got.length === 4);
   expect(b.got[2]?.message).toBe("heartbeat");
   expect(a.changes).toEqual([{ peer: "b", isConnected: true }]);
+});
+
+test("long messages stay off the open connection until the second one has failed for some time", async () => {
+  const old = tlsOf(await makePair({ ca, notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") }), ca);
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const losses: NodeId[] = [];
+  const options = { tls: good, limits: { pingMs: SOON_MS } };
+  const a = await openMember("a", options);
+  const b = await openMember("b", { ...options, onLoss: (peer) => void losses.push(peer) });
+  acquaint(a, b);
+  await until(() => isConnected(a, b) && isConnected(b, a));
+  a.peers.setTls(old);
+  const long = new Uint8Array(100_000);
+  b.peers.send(a.id, long);
+  for (const ms of [peerLimits.bypassAfterMs - 1, 0, 1]) {
+    await expect(b.peers.ask(a.id, long, SOON_MS)).rejects.toMatchObject({ code: "unreachable" });
+    expect(losses).toEqual([]);
+    vi.advanceTimersByTime(ms);
+  }
+  await until(() => losses.length > 0);
+  expect(await b.peers.ask(a.id, long, SOON_MS)).toMatchObject({ from: "b" });
 });

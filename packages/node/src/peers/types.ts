@@ -20,6 +20,8 @@ export type PeerLimits = {
   readonly bulkMin: number;
   /** While that connection is made, shorter messages wait so long to keep their order. Some are heartbeats. */
   readonly orderWaitMs: number;
+  /** After attempts to make that connection have failed for so long, long messages use the first one, and delay heartbeats. */
+  readonly bypassAfterMs: number;
   /** The maximum size of the queue for one connection; further messages are dropped. */
   readonly queueMax: number;
   /** The same while the connection is not there, unless it is being made and the other one is open. */
@@ -46,6 +48,7 @@ export const peerLimits: PeerLimits = {
   strangerFrameMax: 64 * 1024,
   bulkMin: 64 * 1024,
   orderWaitMs: 300,
+  bypassAfterMs: 3_000,
   queueMax: 64 * 1024 * 1024,
   offlineQueueMax: 1024 * 1024,
   connectionsMax: 1_024,
