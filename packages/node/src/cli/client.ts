@@ -52,6 +52,15 @@ class LearnerError extends ElsewhereError {
 /** Statuses that mean that the member or the cluster can't answer now. */
 const UNAVAILABLE: ReadonlySet<status> = new Set([status.UNAVAILABLE, status.DEADLINE_EXCEEDED, status.CANCELLED]);
 
+/**
+ * A wait for a piece is counted in intervals. After this process was paused, an overdue timer fires before the waiting data are
+ * read, and the pause then counts as one interval.
+ */
+const WAIT_INTERVALS = 10;
+
+/** The additional time for the first piece. A member without data waits about 7 s for a leader before it says so. */
+const FIRST_PIECE_MS = 10_000;
+
 const NO_LEADER = "etcdserver: no leader";
 const LEARNER = "etcdserver: rpc not supported for learner";
 
@@ -126,21 +135,26 @@ export class MemberClient {
       request,
     );
     const { commandMs } = this.#connection;
-    const onSilence = (): void => {
-      const text = `${this.endpoint} has sent nothing for ${commandMs} ms. Name another member with --endpoints, or raise --command-timeout.`;
-      stream.destroy(new ElsewhereError(EXIT.unavailable, text));
+    const limit = (ms: number): NodeJS.Timeout => {
+      let left = WAIT_INTERVALS;
+      return setInterval(() => {
+        left -= 1;
+        if (left !== 0) return;
+        const text = `${this.endpoint} has sent nothing for ${ms} ms. Name another member with --endpoints, or raise --command-timeout.`;
+        stream.destroy(new ElsewhereError(EXIT.unavailable, text));
+      }, ms / WAIT_INTERVALS);
     };
-    let timer = setTimeout(onSilence, commandMs);
+    let timer = limit(commandMs + FIRST_PIECE_MS);
     try {
       for await (const piece of stream) {
-        clearTimeout(timer);
+        clearInterval(timer);
         yield this.#read(response, piece);
-        timer = setTimeout(onSilence, commandMs);
+        timer = limit(commandMs);
       }
     } catch (error) {
       throw isServiceError(error) ? this.#errorOf(error) : error;
     } finally {
-      clearTimeout(timer);
+      clearInterval(timer);
       // An open call keeps the process running. Cancelling it causes one more error.
       stream.on("error", () => undefined).cancel();
     }

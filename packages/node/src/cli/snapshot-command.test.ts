@@ -17,13 +17,16 @@ type Sending = ServerWritableStream<object, object>;
 
 const PIECE = { blob: Buffer.from("piece"), remaining_bytes: 1 };
 
-/** A member that sends one piece, and leaves the rest to the test. */
-async function stalling(commandMs: number): Promise<{ connection: Connection; call: Promise<Sending> }> {
+/** A member that sends the pieces `first`, and leaves the rest to the test. */
+async function stalling(
+  commandMs: number,
+  first = [PIECE],
+): Promise<{ connection: Connection; call: Promise<Sending> }> {
   const server = new Server();
   const call = new Promise<Sending>((resolve) => {
     server.addService(loadDefinition().Maintenance, {
       Snapshot: (sending: Sending) => {
-        sending.write(PIECE);
+        for (const piece of first) sending.write(piece);
         resolve(sending);
       },
     });
@@ -42,6 +45,14 @@ async function stalling(commandMs: number): Promise<{ connection: Connection; ca
 function clientOf(connection: Connection): MemberClient {
   const client = new MemberClient(connection.endpoints.join(), connection);
   onTestFinished(() => client.close());
+  return client;
+}
+
+async function withFakeTimers(connection: Connection): Promise<MemberClient> {
+  const client = clientOf(connection);
+  await client.connect();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
   return client;
 }
 
@@ -69,11 +80,7 @@ test("a reader that gives up cancels the call, which would keep the process runn
 
 test("the limit is for each piece, and does not count the reader's time", async () => {
   const { connection, call } = await stalling(60_000);
-  const client = clientOf(connection);
-  await client.connect();
-  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const pieces = client.stream(snapshot());
+  const pieces = (await withFakeTimers(connection)).stream(snapshot());
   await pieces.next();
   for (let count = 0; count < 3; count++) {
     await vi.advanceTimersByTimeAsync(100_000);
@@ -83,4 +90,25 @@ test("the limit is for each piece, and does not count the reader's time", async 
     expect((await next).done).toBe(false);
   }
   await pieces.return(undefined);
+});
+
+test("a pause of this process does not count as the member's silence", async () => {
+  const { connection, call } = await stalling(5_000);
+  const pieces = (await withFakeTimers(connection)).stream(snapshot());
+  await pieces.next();
+  const next = pieces.next();
+  await vi.advanceTimersByTimeAsync(0);
+  // After a pause of any length, the overdue timer fires once before the data are read.
+  vi.advanceTimersToNextTimer();
+  (await call).write(PIECE);
+  expect((await next).done).toBe(false);
+  await pieces.return(undefined);
+});
+
+test("the first piece may take 10 s longer", async () => {
+  const { connection, call } = await stalling(5_000, []);
+  const first = (await withFakeTimers(connection)).stream(snapshot()).next();
+  await call;
+  vi.advanceTimersByTime(15_000);
+  await expect(first).rejects.toThrow("has sent nothing for 15000 ms");
 });
