@@ -1,5 +1,6 @@
 /** Finds all violated properties of a spec, each with its shortest counterexample. */
 
+import { needsKeptMessage } from "./kept-messages.ts";
 import { keyOf, optionOf } from "./properties.ts";
 import type { PropertyResult, RunResult } from "./run.ts";
 import type { Spec } from "./spec.ts";
@@ -29,10 +30,13 @@ export async function findAllViolations(spec: Spec, explore: (spec: Spec) => Pro
       continue;
     }
     const others = result.properties.filter((property) => !violated.some((other) => keyOf(property) === keyOf(other)));
-    const isViolated = violated.length > 0 && result.failure === null;
+    // Unlike a function that fails, that leaves the violations as they are.
+    const failure = violated.length > 0 && needsKeptMessage(result) ? null : result.failure;
+    const isViolated = violated.length > 0 && failure === null;
     return {
       ...result,
       seconds,
+      failure,
       verdict: isViolated ? "violated" : result.verdict,
       properties: [...violated, ...others],
     };

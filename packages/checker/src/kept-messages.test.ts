@@ -5,10 +5,12 @@ import type { Effect, Input, Protocol, Signature } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { cluster } from "./cluster/cluster.ts";
 import type { Cluster, ClusterOptions, ClusterState, Network } from "./cluster/cluster.ts";
+import { findAllViolations } from "./all-violations.ts";
 import { CONSUMING_STATES_MAX } from "./kept-messages.ts";
 import { collected } from "./report/console.ts";
 import { reportProperties } from "./report/text.ts";
 import { run } from "./run.ts";
+import { spec } from "./spec.ts";
 import { runInParts } from "./testing/in-parts.ts";
 
 type Counter = Signature & { readonly volatile: number };
@@ -19,16 +21,17 @@ const go: Effect<Counter> = { type: "send", to: ben, message: { type: "go" }, af
 const DONE = 2;
 const done = (s: ClusterState<Counter>): boolean => s.node(ben).state?.volatile === DONE;
 
-/** Ben sends himself `go` once, at the start. */
+/** Ben sends himself `first` at the start, and `again` with each step. */
 function lone(
   next: (n: number, input: Input<Counter>) => number,
   options: Options,
   again: readonly Effect<Counter>[] = [],
+  first: readonly Effect<Counter>[] = [go],
 ): Cluster {
   const protocol: Protocol<Counter> = {
     name: "counter",
     initial: () => null,
-    start: () => ({ state: { durable: null, volatile: 0 }, effects: [go] }),
+    start: () => ({ state: { durable: null, volatile: 0 }, effects: first }),
     step: (_, { volatile }, input) => ({ state: { durable: null, volatile: next(volatile, input) }, effects: again }),
   };
   return cluster<Counter, Record<never, never>>({ nodes: { ben: { protocol, config: null } }, ...options });
@@ -63,7 +66,7 @@ describe.each<[string, (options: Options) => Cluster, Partial<Network>]>([
     expect(consumed).toMatchObject({ verdict: "violated", properties: [{ verdict: "violated" }] });
     const kept = await run(build({ ...claim, network: { ...network, consumes: false } }));
     expect(kept).toMatchObject({ verdict: "holds", distinct: found.distinct, generated: found.generated });
-    expect(kept.keepsMessages).toBeUndefined();
+    expect(kept.properties[0]?.keepsMessages).toBeUndefined();
   });
 });
 
@@ -80,9 +83,10 @@ test("a deadlock after a message that came too early is found", async () => {
 });
 
 test("a message that is consumed and sent again by the same step stays in a set", async () => {
-  const network = { duplication: "unlimited", consumes: true } as const;
-  const insisting = lone((n) => Math.min(DONE, n + 1), { network, eventually: { done } }, [go]);
-  expect(await run(insisting)).toMatchObject({ verdict: "holds", distinct: 3 });
+  const network = { links: "fair-loss", consumes: true } as const;
+  const insisting = lone((n) => Math.min(DONE, n + 1), { network, sometimes: { done } }, [go]);
+  const { properties } = await run(insisting);
+  expect(properties[0]?.verdict).toBe("reached");
 });
 
 test("the report says so only if the second search has not seen all states", async () => {
@@ -94,4 +98,65 @@ test("the report says so only if the second search has not seen all states", asy
   };
   expect(await notesOn(10)).toEqual([]);
   expect(await notesOn(CONSUMING_STATES_MAX)).toEqual([expect.stringContaining("network.consumes")]);
+});
+
+describe("the second search accuses no right protocol", () => {
+  const network = { duplication: "unlimited" } as const;
+
+  test("that sends two equal messages and needs both", async () => {
+    const twice = (options: Options) => lone((n) => Math.min(DONE, n + 1), options, [], [go, go]);
+    expect(await run(twice({ network, eventually: { done } }))).toMatchObject({ verdict: "holds" });
+  });
+
+  test("whose observer counts the inputs", async () => {
+    const inputs = { initial: 0, observe: (n: number, { type }: { type: string }) => (type === "input" ? n + 1 : n) };
+    const quiescent = { once: (s: ClusterState<Counter>) => s.history["inputs"] === 1 };
+    const subject = lone(() => 1, { observers: { inputs }, quiescent }, [], [go, go]);
+    expect(await run(subject)).toMatchObject({ verdict: "holds" });
+  });
+
+  test("whose property expects messages to stay", async () => {
+    const result = await run(counting({ network, quiescent: { sent: (s) => s.messages.length === 1 } }));
+    expect(result).toMatchObject({ verdict: "holds", properties: [{ keepsMessages: true }] });
+  });
+});
+
+test("the second search is not much deeper than the first, since its states may grow without end", async () => {
+  let highest = 0;
+  // In the first search the constraint ends the run, since `go` stays in flight.
+  const protocol: Protocol<Counter> = {
+    name: "growing",
+    initial: () => null,
+    start: () => ({ state: { durable: null, volatile: 0 }, effects: [go] }),
+    step: (_, state, { type }) => {
+      if (type !== "receive") return { state, effects: [] };
+      highest = Math.max(highest, state.volatile);
+      const message = { type: "go", n: state.volatile };
+      return { state: { durable: null, volatile: state.volatile + 1 }, effects: [{ ...go, message }] };
+    },
+  };
+  const nodes = { ben: { protocol, config: null } };
+  await run(
+    cluster<Counter, Record<never, never>>({
+      nodes,
+      constraint: (s) => s.messages.length <= 1,
+      eventually: { begun: () => true },
+      network: { duplication: "unlimited" },
+    }),
+  );
+  expect(highest).toBeGreaterThan(10);
+  expect(highest).toBeLessThan(30);
+});
+
+test("beside another result, the property is never said to hold without a note", async () => {
+  const claim: Options = { eventually: { done } };
+  expect(await run(early({ ...claim, sometimes: { never: () => false } }))).toMatchObject({ verdict: "failed" });
+  const { verdict, properties } = await run(early({ eventually: { done, never: () => false } }));
+  expect([verdict, properties[0]?.keepsMessages]).toEqual(["violated", true]);
+});
+
+test("a violation stays the result if all are searched for", async () => {
+  const unsafe = early({ quiescent: { done }, always: { idle: (s) => !done(s) } });
+  const result = await findAllViolations(spec({ about: "unsafe", build: () => unsafe }), (own) => run(own.build({})));
+  expect(result).toMatchObject({ verdict: "violated", failure: null });
 });

@@ -4,46 +4,97 @@
  * in which each delivery consumes its message.
  */
 
-import { networkOf } from "./cluster/cluster.ts";
 import type { Cluster } from "./cluster/cluster.ts";
+import type { Limits } from "./engine/limits.ts";
+import { REMAINDER } from "./engine/reads.ts";
+import type { System } from "./engine/system.ts";
 import type { Model } from "./model/model.ts";
+import { keyOf } from "./properties.ts";
+import { isComplete } from "./run-result.ts";
 import type { PropertyResult, RunResult } from "./run-result.ts";
 
 /** That search ends after so many states. It has several times as many as the first, and far more with unlimited duplication. */
 export const CONSUMING_STATES_MAX = 20_000;
 
-/**
- * The same cluster with consumed messages, and only with the properties for which that may matter. Null if it has none, if its messages
- * are consumed already, or if its spec says that they are not.
- */
-export function consuming(subject: Cluster | Model): Cluster | null {
-  if (subject.kind !== "cluster") return null;
-  const { options } = subject;
-  if (options.network?.consumes !== undefined || networkOf(options).consumes === true) return null;
-  const { quiescent = {}, eventually = {}, leadsTo = {}, alwaysPossible = {}, deadlock } = options;
-  const isAsked = [quiescent, eventually, leadsTo, alwaysPossible].some((claims) => Object.keys(claims).length > 0);
-  if (!isAsked && deadlock !== "forbidden") return null;
-  const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {}, valency: {} };
-  return { kind: "cluster", options: { ...options, ...others, network: { ...options.network, consumes: true } } };
+/** It may have no end, and ever larger states. So it goes only twice as deep as the first, and so many steps more. */
+const DEPTH_MORE = 20;
+
+const AFFECTED: ReadonlySet<PropertyResult["kind"]> = new Set([
+  "quiescent",
+  "eventually",
+  "leadsTo",
+  "alwaysPossible",
+  "deadlock",
+]);
+
+const ADVICE =
+  "Set network: { consumes: true } to get this as a counterexample, or consumes: false to rely on such messages.";
+
+/** Whether a run has failed only by the second search. Of an error in another thread, only the text is left. */
+export function needsKeptMessage({ failure }: RunResult): boolean {
+  return failure?.error.message.endsWith(ADVICE) === true;
 }
 
 /**
- * A result that holds, in view of the search with consumed messages. A violation there is a failure here, since its trace is not one of
- * the spec's own model and could not be replayed.
+ * The result of a search, in view of the second one.
+ *
+ * @param system the one that was searched
  */
-export function inViewOf(result: RunResult, consumed: RunResult): RunResult {
-  const broken = consumed.properties.find(({ verdict }) => verdict === "violated");
-  if (broken === undefined) return consumed.verdict === "holds" ? result : { ...result, keepsMessages: true };
-  const error = new Error(
-    `${broken.kind === "deadlock" ? "there is a deadlock" : `${broken.name} can fail`}, unless a message that was delivered ` +
-      "arrives once more. The model lets it, but a network need not. Set network: { consumes: true } to get this as a " +
-      "counterexample, or consumes: false to rely on such messages.",
+export async function judgeAgain(
+  subject: Cluster | Model,
+  system: System,
+  result: RunResult,
+  search: (subject: Cluster, limits: Limits) => Promise<RunResult>,
+): Promise<RunResult> {
+  if (subject.kind !== "cluster" || !isComplete(result) || !result.properties.some(isInDoubt)) return result;
+  const { options } = subject;
+  if (options.network?.consumes !== undefined || options.network?.order === "fifo") return result;
+  // The violation is the result. And a property that reads messages may expect them to stay.
+  if (result.properties.some(({ verdict }) => verdict === "violated") || readsMessages(system))
+    return marked(result, []);
+
+  const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {}, valency: {} };
+  const consumed = await search(
+    { kind: "cluster", options: { ...options, ...others, network: { ...options.network, consumes: true } } },
+    { statesMax: CONSUMING_STATES_MAX, depthMax: 2 * result.depth + DEPTH_MORE },
   );
-  const isAffected = ({ name, kind }: PropertyResult): boolean =>
-    consumed.properties.some((own) => own.name === name && own.kind === kind && own.verdict !== "holds");
-  const properties = result.properties.map((property): PropertyResult => {
-    const { name, kind } = property;
-    return isAffected(property) ? { name, kind, verdict: "unknown", trace: null } : property;
-  });
-  return { ...result, verdict: "failed", properties, failure: { error, trace: broken.trace ?? [] } };
+  const judged = { ...marked(result, consumed.properties), seconds: result.seconds + consumed.seconds };
+  const { limit } = consumed;
+  if (limit === "time-limit" || limit === "interrupted") return { ...judged, verdict: "incomplete", limit };
+  const broken = consumed.properties.find(({ verdict }) => verdict === "violated");
+  return broken === undefined ? judged : failed(judged, broken);
+}
+
+function isInDoubt({ kind, verdict }: PropertyResult): boolean {
+  return verdict === "holds" && AFFECTED.has(kind);
+}
+
+function readsMessages({ quiescent, runs }: System): boolean {
+  const ofRuns = runs.flatMap((property) =>
+    property.kind === "valency" ? [] : [property.goal, property.when ?? []].flat(),
+  );
+  return [...quiescent, ...ofRuns].some(({ parts }) => (parts & REMAINDER) !== 0);
+}
+
+/** Marks the properties in doubt that don't hold in the second search. */
+function marked(result: RunResult, second: readonly PropertyResult[]): RunResult {
+  const confirmed = new Set(second.filter(({ verdict }) => verdict === "holds").map(keyOf));
+  const properties = result.properties.map((property): PropertyResult =>
+    isInDoubt(property) && !confirmed.has(keyOf(property)) ? { ...property, keepsMessages: true } : property,
+  );
+  return { ...result, properties };
+}
+
+/** A violation in the second search is a failure, since its trace is not one of the spec's own model and could not be replayed. */
+function failed(result: RunResult, { name, kind, trace, ending }: PropertyResult): RunResult {
+  const isLoop = ending !== undefined && ending.loop < (trace?.length ?? 0) - 1;
+  const when = isLoop ? `and those after state ${ending.loop + 1} again for ever, ` : "";
+  const what = kind === "deadlock" ? "there is a deadlock" : `${name} can fail`;
+  const error = new Error(
+    `${when}${what}, unless a message that was delivered arrives once more. The model lets it, but a network need not. ${ADVICE}`,
+  );
+  const properties = result.properties.map((own): PropertyResult =>
+    own.keepsMessages === true ? { name: own.name, kind: own.kind, verdict: "unknown", trace: null } : own,
+  );
+  return { ...result, verdict: "failed", properties, failure: { error, trace: trace ?? [] } };
 }

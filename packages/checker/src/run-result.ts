@@ -48,6 +48,8 @@ export interface PropertyResult {
    * their states, or the budget of a timer is used up that would have to fire.
    */
   readonly isBounded?: true;
+  /** For a property that holds: it was not shown to hold if each delivery consumes its message, see `Network.consumes`. */
+  readonly keepsMessages?: true;
   /** For a violated refinement: the last step as the abstract model sees it. */
   readonly misfit?: Misfit;
   /** For a property of valency, if all states were seen. */
@@ -78,8 +80,6 @@ export interface RunResult extends Progress {
   readonly calls: number;
   /** Whether the constraint kept states from being explored. Their successors are unknown. */
   readonly isConstrained: boolean;
-  /** Set if it was not shown that what must happen also does when each delivery consumes its message, see `Network.consumes`. */
-  readonly keepsMessages?: true;
   /** The number of quiescent states; 0 if no property is about them. */
   readonly quiescent: number;
   /** The budgets of timers by name, and the timers that were set. */

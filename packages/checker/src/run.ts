@@ -12,7 +12,7 @@ import { DiskError, withDisk } from "./disk/disk-errors.ts";
 import { DiskSearch } from "./disk/disk-search.ts";
 import type { DiskPlace } from "./disk/disk-search.ts";
 import { keepEngineWarm } from "./keep-engine-warm.ts";
-import { consuming, CONSUMING_STATES_MAX, inViewOf } from "./kept-messages.ts";
+import { judgeAgain } from "./kept-messages.ts";
 import { RecordedSystem } from "./liveness/recorded-system.ts";
 import { resultsOfRuns } from "./liveness/results.ts";
 import type { Model } from "./model/model.ts";
@@ -20,7 +20,7 @@ import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
 import type { CheckpointPlace } from "./checkpoint/checkpoints.ts";
 import { Reduction } from "./reductions/reduction.ts";
 import { CALL_MILLISECONDS_MAX, latenessOf, runUntilStopped } from "./call-timeout.ts";
-import { isComplete, resultOf } from "./run-result.ts";
+import { resultOf } from "./run-result.ts";
 import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
 import { pileIn } from "./report/pile.ts";
 import { systemOf } from "./subject.ts";
@@ -78,29 +78,34 @@ export async function run(
   signal?: AbortSignal,
   share?: Share,
 ): Promise<RunResult> {
-  const end = performance.now() + (limits.millisecondsMax ?? Number.POSITIVE_INFINITY);
-  const result = await search(subject, limits, onProgress, signal, share);
-  // One of several searches may not have reached what others have.
-  const mayHold = share === undefined ? result.verdict === "holds" : isComplete(result);
-  const variant = mayHold ? consuming(subject) : null;
-  if (variant === null) return result;
-  const own = {
-    statesMax: CONSUMING_STATES_MAX,
-    millisecondsMax: end - performance.now(),
-    noticesMissingFields: false,
-  };
-  return inViewOf(result, await search(variant, own, () => {}, signal));
-}
-
-async function search(
-  subject: Cluster | Model,
-  limits: RunLimits,
-  onProgress: (progress: Progress) => void,
-  signal?: AbortSignal,
-  share?: Share,
-): Promise<RunResult> {
   const started = performance.now();
   const system = open(subject, limits.seed, limits.noticesMissingFields);
+  const result = await search(subject, system, { started, limits, onProgress, signal, share });
+  return await judgeAgain(subject, system, result, (variant, bounds) => {
+    const now = performance.now();
+    // A search that was loaded has had its time from then on.
+    const spent = limits.checkpoint === undefined ? now - started : 0;
+    const own = { ...bounds, millisecondsMax: (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - spent };
+    return search(variant, open(variant, limits.seed, false), {
+      started: now,
+      limits: own,
+      onProgress: () => {},
+      signal,
+    });
+  });
+}
+
+/** The arguments of `run`, and when the search began. */
+interface Call {
+  readonly started: number;
+  readonly limits: RunLimits;
+  readonly onProgress: (progress: Progress) => void;
+  readonly signal: AbortSignal | undefined;
+  readonly share?: Share | undefined;
+}
+
+async function search(subject: Cluster | Model, system: System, call: Call): Promise<RunResult> {
+  const { started, limits, onProgress, signal, share } = call;
   const { checkpoint, disk: diskPlace } = limits;
   const recorded = system.runs.length === 0 ? null : new RecordedSystem(system);
   if (recorded !== null && (share !== undefined || diskPlace !== undefined)) {

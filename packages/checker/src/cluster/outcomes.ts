@@ -84,7 +84,7 @@ export class Outcomes {
    * node's local state, see `rowOf`, and a column is a message to this node.
    */
   readonly ignored: BitMatrix = new BitMatrix();
-  readonly #consumes: boolean;
+  readonly #order: "none" | "fifo";
 
   readonly #cut: NonNullable<Network["cut"]>;
   /** The byzantine nodes. It does not matter what they receive. */
@@ -98,7 +98,7 @@ export class Outcomes {
     this.#hasher = hasher;
     this.fieldOrders = hasher.fieldOrders;
     this.#breaks = breaks;
-    this.#consumes = networkOf(options).consumes === true;
+    this.#order = networkOf(options).order;
     this.#cut = options.network?.cut ?? [];
     this.#deaf = options.faults?.byzantine ?? [];
     this.records[NOTHING_HAPPENS * RECORD + IS_IDLE] = 1;
@@ -196,8 +196,8 @@ export class Outcomes {
     const { local: after, released } = changed;
     const next = isSame(before, after) ? local : this.#internLocal(context, happening, before, after);
     const idle = happening.type === "receive" && next === local && released.length === 0;
-    // If the message stays in flight, such a delivery is not a transition.
-    if (idle && !this.#consumes) return NOTHING_HAPPENS;
+    // Without order such a delivery is not a transition, since the message may also be delivered later. A fifo link moves on.
+    if (idle && this.#order === "none") return NOTHING_HAPPENS;
     const known = (this.locals[node] as Table<Local>).value(next);
     const outcome = this.#add(node, local, next, eventOf(context.id, happening, known, released), idle);
     this.causes[outcome] = what;

@@ -102,6 +102,8 @@ export class ClusterSystem implements System, ClusterLayout {
   readonly #loss: BudgetLine;
   readonly #duplication: BudgetLine;
   readonly #loses: boolean;
+  /** Whether a message that has no outcome can leave the network. */
+  readonly #takesIgnored: boolean;
   readonly #duplicates: boolean;
   readonly #cuts: boolean;
   /** Whether each message in flight can only be delivered, once: there is no loss or duplication. */
@@ -128,16 +130,19 @@ export class ClusterSystem implements System, ClusterLayout {
     this.#hasher = hasher;
     this.conditions = new ConditionsTable(options, hasher);
     this.links = network.order === "fifo" ? new Links(this.nodeNames, this.outcomes, hasher) : null;
-    const isSet = network.order === "none" && network.duplication === "unlimited";
     this.#consumes = network.consumes === true;
+    // Equal messages are one in a set, so a delivery that consumes it would lose the others.
+    const mayMerge = !this.#consumes || network.loss === "unlimited";
+    const isSet = network.order === "none" && network.duplication === "unlimited" && mayMerge;
     this.#keepsAll = isSet && !this.#consumes;
     this.#loss = this.conditions.line("loss");
     this.#duplication = this.conditions.line("duplication");
     this.#loses = network.loss !== 0;
     this.#duplicates = network.duplication !== 0;
-    this.#sleeps = !this.#loses && !this.#duplicates && forged.length === 0;
+    this.#takesIgnored = this.#loses || (this.#consumes && this.links === null);
+    this.#sleeps = !this.#takesIgnored && !this.#duplicates && forged.length === 0;
     this.#cuts = (options.faults?.partitions ?? 0) !== 0;
-    this.#isPlain = !this.#loses && !this.#duplicates && !this.#cuts;
+    this.#isPlain = !this.#takesIgnored && !this.#duplicates && !this.#cuts;
     this.#sides = new Sides(this.nodeNames);
     const cast = { nodes: this.nodeNames, clients: Object.keys(options.clients ?? {}), sides: this.#sides };
     this.#actions = new ClusterActions(this.outcomes, cast);
@@ -346,7 +351,11 @@ export class ClusterSystem implements System, ClusterLayout {
     const asleep = sleeps ? this.from.notes.asleep : 0;
     for (let first = this.slots; first < length; first += PLACES_A_WORD) {
       const isAsleep = first === this.slots ? asleep : 0;
-      for (let due = duePlaces(this.from, this.slots, first, outcomes, !this.#loses); due !== 0; due &= due - 1) {
+      for (
+        let due = duePlaces(this.from, this.slots, first, outcomes, !this.#takesIgnored);
+        due !== 0;
+        due &= due - 1
+      ) {
         const bit = due & -due;
         const place = first + 31 - Math.clz32(bit);
         const envelope = words[at + place] as number;
@@ -356,7 +365,7 @@ export class ClusterSystem implements System, ClusterLayout {
         }
         const receiver = receivers[envelope] as number;
         const outcome = outcomes.receive(receiver, words[at + receiver] as number, envelope);
-        if (outcome === NOTHING_HAPPENS && !this.#loses) continue;
+        if (outcome === NOTHING_HAPPENS && !this.#takesIgnored) continue;
         const found = this.#isPlain
           ? outcome !== IMPOSSIBLE && this.#deliver(sink, receiver, envelope, outcome, place, conditions)
           : this.#delivery(sink, envelope, outcome, place, conditions, cut);
@@ -406,7 +415,10 @@ export class ClusterSystem implements System, ClusterLayout {
     if (cut !== null && cut[this.outcomes.senders[envelope] as number] !== cut[receiver]) return false;
     const idle = this.outcomes.records[outcome * RECORD + IS_IDLE] === 1;
     let found = false;
-    if (!idle || this.#consumes) {
+    if (outcome === NOTHING_HAPPENS) {
+      if (this.#consumes)
+        this.#emit(sink, NONE, 0, outcome, place, conditions, this.#actions.delivery(envelope), envelope);
+    } else {
       found = this.#deliver(sink, receiver, envelope, outcome, this.#keepsAll ? NONE : place, conditions);
     }
     if (idle || this.#keepsAll || !this.#duplicates) return found;

@@ -90,8 +90,8 @@ export interface GoalProperty {
   readonly name: string;
   readonly kind: "eventually" | "leadsTo" | "alwaysPossible";
   /** For `leadsTo`, the condition after which the goal must follow; otherwise null. */
-  readonly when: Predicate | null;
-  readonly goal: Predicate;
+  readonly when: StatePredicate | null;
+  readonly goal: StatePredicate;
 }
 
 /** In place of a task: the transition need never happen. */

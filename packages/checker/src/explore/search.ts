@@ -110,6 +110,7 @@ function textOf(property: PropertyResult, isRunning: boolean, isConstrained: boo
       return `Holds in state ${trace?.length ?? 0} of the shortest path to such a state.`;
     case "holds":
       if (isBounded === true) return "Holds in all runs that the model's bounds allow to go on.";
+      if (property.keepsMessages === true) return `${HOLDS[kind]}, if a delivered message may arrive once more.`;
       return `${HOLDS[kind]}${isConstrained ? " within the constraint" : ""}.`;
     case "unreached":
       return `${unreachedText(name, kind)}${isConstrained ? " The search stayed within the constraint." : ""}`;

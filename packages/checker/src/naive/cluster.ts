@@ -135,8 +135,9 @@ export function naiveCluster(
       // A node always reaches itself.
       if (isCut && from !== effect.to) continue;
       const envelope: Envelope<Signature> = { from: nodeId(from), to: effect.to, message: effect.message };
+      const mayMerge = network.consumes !== true || network.loss === "unlimited";
       const present = messages.some((other) => encode(other) === encode(envelope));
-      if (network.order === "none" && network.duplication === "unlimited" && present) continue;
+      if (network.order === "none" && network.duplication === "unlimited" && mayMerge && present) continue;
       messages.push(envelope);
     }
     if (network.order === "none") messages = sortedByEncoding(messages);
@@ -233,7 +234,8 @@ export function naiveCluster(
       const { now, released } = given(to, receiver, received);
       const idle = released.length === 0 && encode(now) === encode(receiver);
       const kept = input(state, to, receiver, received);
-      const consumed = input(without(state, index), to, receiver, received);
+      const isSeen = !idle || network.order === "fifo";
+      const consumed = isSeen ? input(without(state, index), to, receiver, received) : without(state, index);
       const stays = network.consumes !== true && network.duplication === "unlimited";
       if (!idle || network.consumes === true) {
         const task = owed("deliver", encode(envelope));

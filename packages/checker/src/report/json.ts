@@ -33,6 +33,7 @@ export function resultJson(
         kind,
         verdict: propertyVerdict,
         ...bounded,
+        ...(property.keepsMessages === true ? { keepsMessages: true } : {}),
         ...(trace === undefined ? {} : { trace }),
         ...(valency === undefined ? {} : { valency }),
         ...pictures.get(keyOf(property)),
@@ -44,7 +45,6 @@ export function resultJson(
     ...(differences.length === 0 ? {} : { differences }),
     ...((result.missingFields ?? []).length === 0 ? {} : { warnings: result.missingFields }),
     ...(isConstrained ? { constrained: true } : {}),
-    ...(result.keepsMessages === true ? { keepsMessages: true } : {}),
     collisionProbability: collisionProbability.optimistic,
   });
 }

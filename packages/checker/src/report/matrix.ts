@@ -59,7 +59,7 @@ function answerOf(names: readonly string[], { properties }: MatrixRun["result"])
   if (own.some(({ verdict }) => verdict === "violated")) return "no";
   if (own.length === 0 || !names.every((wanted) => own.some(({ name }) => name === wanted))) return "lacking";
   if (own.some(({ verdict }) => verdict === "unknown" || verdict === "unreached")) return "unknown";
-  return own.some(({ isBounded }) => isBounded === true) ? "bounded" : "yes";
+  return own.some(({ isBounded, keepsMessages }) => isBounded === true || keepsMessages === true) ? "bounded" : "yes";
 }
 
 /** One table for each spec, from its parts. */

@@ -42,7 +42,7 @@ export function reportProperties(console: Console, result: RunResult): void {
     console.report(`  ${mark}  ${kind.padEnd(width)} ${name}: ${verdict}${where}`);
     if (valency !== undefined) for (const line of labelLines(valency)) console.report(`        ${line}`);
   }
-  if (result.keepsMessages === true) {
+  if (properties.some(({ keepsMessages }) => keepsMessages === true)) {
     console.report("  Not judged: runs in which a delivered message is needed again. See network.consumes.");
   }
   const isBounded = properties.some((property) => property.verdict === "holds" && property.isBounded === true);

@@ -43,7 +43,6 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     calls: sum(({ calls }) => calls),
     isConstrained: results.some(({ isConstrained }) => isConstrained),
     ...(isWhole ? { missingFields: sentencesOf(results.flatMap(({ fieldsSeen }) => fieldsSeen ?? [])) } : {}),
-    ...(results.some(({ keepsMessages }) => keepsMessages === true) ? { keepsMessages: true } : {}),
     quiescent: sum(({ quiescent }) => quiescent),
     reduction: null,
     timers: {
@@ -64,13 +63,14 @@ function propertiesOf(
   isWhole: boolean,
 ): readonly PropertyResult[] {
   const [first] = results as readonly [RunResult, ...RunResult[]];
-  return first.properties.map(({ name, kind, isOfNode }, index): PropertyResult => {
+  return first.properties.map(({ name, kind, isOfNode, keepsMessages }, index): PropertyResult => {
     if (kind !== "sometimes") {
       const own = found?.properties[index];
       if (own?.verdict === "violated") return own;
       const isUnreached = kind === "quiescent" && results.every(({ quiescent }) => quiescent === 0);
       const verdict = isWhole ? (isUnreached ? "unreached" : "holds") : "unknown";
-      return { name, kind, ...(isOfNode === undefined ? {} : { isOfNode }), verdict, trace: null };
+      const kept = verdict === "holds" && keepsMessages === true ? { keepsMessages } : {};
+      return { name, kind, ...(isOfNode === undefined ? {} : { isOfNode }), verdict, trace: null, ...kept };
     }
     const reached = results
       .map(({ properties }) => properties[index] as PropertyResult)
