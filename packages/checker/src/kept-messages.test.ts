@@ -12,6 +12,7 @@ import { reportProperties } from "./report/text.ts";
 import { run } from "./run.ts";
 import { spec } from "./spec.ts";
 import { runInParts } from "./testing/in-parts.ts";
+import { mergeResults } from "./workers/merge.ts";
 
 type Counter = Signature & { readonly volatile: number };
 type Options = Partial<ClusterOptions<Counter, Record<never, never>>>;
@@ -159,4 +160,47 @@ test("a violation stays the result if all are searched for", async () => {
   const unsafe = early({ quiescent: { done }, always: { idle: (s) => !done(s) } });
   const result = await findAllViolations(spec({ about: "unsafe", build: () => unsafe }), (own) => run(own.build({})));
   expect(result).toMatchObject({ verdict: "violated", failure: null });
+});
+
+describe("the property has a note if the second search has no verdict", () => {
+  const tick: Effect<Counter> = { type: "setTimer", timer: "tick" };
+  const noted = { verdict: "holds", properties: [{ verdict: "holds", keepsMessages: true }] };
+
+  test("since a timer has used up its budget", async () => {
+    // Each timeout changes the sign.
+    const next = (n: number, { type }: Input<Counter>): number => {
+      if (type === "timeout") return n === 1 || n === -1 ? -n : n;
+      return type === "request" ? 1 : n === 0 ? 0 : DONE;
+    };
+    const protocol: Protocol<Counter> = {
+      name: "ticking",
+      initial: () => null,
+      start: () => ({ state: { durable: null, volatile: 0 }, effects: [go, tick] }),
+      step: (_, { volatile }, input) => ({
+        state: { durable: null, volatile: next(volatile, input) },
+        effects: input.type === "timeout" ? [tick] : [],
+      }),
+    };
+    const nodes = { ben: { protocol, config: null } };
+    const subject = cluster<Counter, Record<never, never>>({ nodes, clients, timeouts: 2, eventually: { done } });
+    expect(await run(subject)).toMatchObject(noted);
+  });
+
+  test("since a deadlock may be due to such a budget", async () => {
+    const options: Options = { network: { duplication: "unlimited" }, deadlock: "forbidden", timeouts: 0 };
+    expect(await run(lone((n) => 1 - n, options, [], [go, tick]))).toMatchObject(noted);
+  });
+
+  test("since the constraint excludes its initial state", async () => {
+    const options: Options = { network: { duplication: "unlimited" }, constraint: (s) => s.messages.length <= 1 };
+    const subject = lone((n) => Math.min(DONE, n + 1), { ...options, eventually: { done } }, [], [go, go]);
+    expect(await run(subject)).toMatchObject(noted);
+  });
+
+  test("in any of several searches", async () => {
+    const options: Options = { quiescent: { sent: (s) => s.messages.length === 1 } };
+    const first = await run(counting({ ...options, network: { duplication: "unlimited", consumes: false } }));
+    const second = await run(counting({ ...options, network: { duplication: "unlimited" } }));
+    expect(mergeResults([first, second])).toMatchObject(noted);
+  });
 });

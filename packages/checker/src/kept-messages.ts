@@ -12,6 +12,7 @@ import type { Model } from "./model/model.ts";
 import { keyOf } from "./properties.ts";
 import { isComplete } from "./run-result.ts";
 import type { PropertyResult, RunResult } from "./run-result.ts";
+import { SubjectError } from "./subject-error.ts";
 
 /** That search ends after so many states. It has several times as many as the first, and far more with unlimited duplication. */
 export const CONSUMING_STATES_MAX = 20_000;
@@ -57,12 +58,19 @@ export async function judgeAgain(
   const consumed = await search(
     { kind: "cluster", options: { ...options, ...others, network: { ...options.network, consumes: true } } },
     { statesMax: CONSUMING_STATES_MAX, depthMax: 2 * result.depth + DEPTH_MORE },
-  );
+  ).catch((error: unknown) => {
+    // A constraint on messages may exclude all initial states there.
+    if (error instanceof SubjectError) return null;
+    throw error;
+  });
+  if (consumed === null) return marked(result, []);
   const judged = { ...marked(result, consumed.properties), seconds: result.seconds + consumed.seconds };
   const { limit } = consumed;
   if (limit === "time-limit" || limit === "interrupted") return { ...judged, verdict: "incomplete", limit };
   const broken = consumed.properties.find(({ verdict }) => verdict === "violated");
-  return broken === undefined ? judged : failed(judged, broken);
+  // A timer that only its budget keeps from firing may be what sends the message again.
+  const mayBeBudget = broken?.kind === "deadlock" && (options.timeouts ?? "unlimited") !== "unlimited";
+  return broken === undefined || mayBeBudget ? judged : failed(judged, broken);
 }
 
 function isInDoubt({ kind, verdict }: PropertyResult): boolean {
@@ -76,12 +84,13 @@ function readsMessages({ quiescent, runs }: System): boolean {
   return [...quiescent, ...ofRuns].some(({ parts }) => (parts & REMAINDER) !== 0);
 }
 
-/** Marks the properties in doubt that don't hold in the second search. */
+/** Marks the properties in doubt that don't hold in the second search, or there alone only within the bounds. */
 function marked(result: RunResult, second: readonly PropertyResult[]): RunResult {
-  const confirmed = new Set(second.filter(({ verdict }) => verdict === "holds").map(keyOf));
-  const properties = result.properties.map((property): PropertyResult =>
-    isInDoubt(property) && !confirmed.has(keyOf(property)) ? { ...property, keepsMessages: true } : property,
-  );
+  const properties = result.properties.map((property): PropertyResult => {
+    const again = second.find((other) => keyOf(other) === keyOf(property));
+    const isConfirmed = again?.verdict === "holds" && (again.isBounded !== true || property.isBounded === true);
+    return isInDoubt(property) && !isConfirmed ? { ...property, keepsMessages: true } : property;
+  });
   return { ...result, properties };
 }
 

@@ -63,13 +63,14 @@ function propertiesOf(
   isWhole: boolean,
 ): readonly PropertyResult[] {
   const [first] = results as readonly [RunResult, ...RunResult[]];
-  return first.properties.map(({ name, kind, isOfNode, keepsMessages }, index): PropertyResult => {
+  return first.properties.map(({ name, kind, isOfNode }, index): PropertyResult => {
     if (kind !== "sometimes") {
       const own = found?.properties[index];
       if (own?.verdict === "violated") return own;
       const isUnreached = kind === "quiescent" && results.every(({ quiescent }) => quiescent === 0);
       const verdict = isWhole ? (isUnreached ? "unreached" : "holds") : "unknown";
-      const kept = verdict === "holds" && keepsMessages === true ? { keepsMessages } : {};
+      const isKept = verdict === "holds" && results.some(({ properties }) => properties[index]?.keepsMessages === true);
+      const kept = isKept ? ({ keepsMessages: true } as const) : {};
       return { name, kind, ...(isOfNode === undefined ? {} : { isOfNode }), verdict, trace: null, ...kept };
     }
     const reached = results
