@@ -6,10 +6,10 @@ import { describe, expect, test } from "vitest";
 import { cluster } from "./cluster/cluster.ts";
 import type { Cluster, ClusterOptions, ClusterState, Network } from "./cluster/cluster.ts";
 import { findAllViolations } from "./all-violations.ts";
-import { CONSUMING_STATES_MAX } from "./kept-messages.ts";
+import { CONSUMING_STATES_MAX, judgeAgain } from "./kept-messages.ts";
 import { collected } from "./report/console.ts";
 import { reportProperties } from "./report/text.ts";
-import { run } from "./run.ts";
+import { open, run } from "./run.ts";
 import { spec } from "./spec.ts";
 import { runInParts } from "./testing/in-parts.ts";
 import { mergeResults } from "./workers/merge.ts";
@@ -203,4 +203,16 @@ describe("the property has a note if the second search has no verdict", () => {
     const second = await run(counting({ ...options, network: { duplication: "unlimited" } }));
     expect(mergeResults([first, second])).toMatchObject(noted);
   });
+});
+
+test.each(["time-limit", "interrupted"] as const)("a second search that ends by %s is not a success", async (limit) => {
+  const claim: Options = { eventually: { done } };
+  const first = await run(early({ ...claim, network: { consumes: false } }));
+  const subject = early(claim);
+  const stopped = async (variant: Cluster) => ({ ...(await run(variant, { statesMax: 1 })), limit });
+  expect(await judgeAgain(subject, open(subject), first, stopped)).toMatchObject({ verdict: "incomplete", limit });
+});
+
+test("consumes is true or false", () => {
+  expect(() => early({ network: { consumes: "yes" as never } })).toThrow(/network.consumes.*true or false/);
 });

@@ -28,15 +28,19 @@ test.skipIf(process.platform === "win32")("a full disk stops the writing, and lo
   }),
 );
 
+async function expectNoRoomToStart(directory: string): Promise<void> {
+  const program = join(import.meta.dirname, "full.ts");
+  const command = `trap "" XFSZ; ulimit -f 2; exec "$0" --import tsx "$1" "$2"`;
+  const child = spawn("sh", ["-c", command, process.execPath, program, directory], {
+    env: { ...process.env, TSX_DISABLE_CACHE: "1" },
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  expect(await text(child.stderr)).toContain(`No room in ${directory}: opening the database failed`);
+}
+
 test.skipIf(process.platform === "win32")("a first start without room for the database's files says so", () =>
   inFolder(async (directory) => {
-    const program = join(import.meta.dirname, "full.ts");
-    const command = `trap "" XFSZ; ulimit -f 2; exec "$0" --import tsx "$1" "$2"`;
-    const child = spawn("sh", ["-c", command, process.execPath, program, directory], {
-      env: { ...process.env, TSX_DISABLE_CACHE: "1" },
-      stdio: ["ignore", "ignore", "pipe"],
-    });
-    expect(await text(child.stderr)).toContain(`No room in ${directory}: opening the database failed`);
+    await expectNoRoomToStart(directory);
   }),
 );
 
@@ -44,13 +48,7 @@ test.skipIf(process.platform === "win32").each([0, 100])("so does a start whose 
   inFolder(async (directory) => {
     await (await open(directory)).close();
     truncateSync(join(directory, "lock.mdb"), bytes);
-    const program = join(import.meta.dirname, "full.ts");
-    const command = `trap "" XFSZ; ulimit -f 2; exec "$0" --import tsx "$1" "$2"`;
-    const child = spawn("sh", ["-c", command, process.execPath, program, directory], {
-      env: { ...process.env, TSX_DISABLE_CACHE: "1" },
-      stdio: ["ignore", "ignore", "pipe"],
-    });
-    expect(await text(child.stderr)).toContain(`No room in ${directory}: opening the database failed`);
+    await expectNoRoomToStart(directory);
   }),
 );
 
