@@ -1,6 +1,5 @@
 /** Finds all violated properties of a spec, each with its shortest counterexample. */
 
-import { needsKeptMessage } from "./kept-messages.ts";
 import { keyOf, optionOf } from "./properties.ts";
 import type { PropertyResult, RunResult } from "./run.ts";
 import type { Spec } from "./spec.ts";
@@ -31,7 +30,7 @@ export async function findAllViolations(spec: Spec, explore: (spec: Spec) => Pro
     }
     const others = result.properties.filter((property) => !violated.some((other) => keyOf(property) === keyOf(other)));
     // Unlike a function that fails, that leaves the violations as they are.
-    const failure = violated.length > 0 && needsKeptMessage(result) ? null : result.failure;
+    const failure = violated.length > 0 && result.failure?.isOfSecondSearch === true ? null : result.failure;
     const isViolated = violated.length > 0 && failure === null;
     return {
       ...result,

@@ -1,11 +1,16 @@
 /** Protocols that only make progress if a delivered message arrives once more; worked out by hand. */
 
+import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Effect, Input, Protocol, Signature } from "@quorate/core";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { cluster } from "./cluster/cluster.ts";
 import type { Cluster, ClusterOptions, ClusterState, Network } from "./cluster/cluster.ts";
 import { findAllViolations } from "./all-violations.ts";
+import type { SearchView } from "./explore/messages.ts";
+import { search } from "./explore/search.ts";
 import { CONSUMING_STATES_MAX, judgeAgain } from "./kept-messages.ts";
 import { collected } from "./report/console.ts";
 import { reportProperties } from "./report/text.ts";
@@ -211,6 +216,26 @@ test.each(["time-limit", "interrupted"] as const)("a second search that ends by 
   const subject = early(claim);
   const stopped = async (variant: Cluster) => ({ ...(await run(variant, { statesMax: 1 })), limit });
   expect(await judgeAgain(subject, open(subject), first, stopped)).toMatchObject({ verdict: "incomplete", limit });
+});
+
+test("the checkpoint stays until the second search has ended", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const checkpoint = { file: join(folder, "saved"), identity: {} };
+  const seen = new Set<boolean>();
+  // Only the second search has a quiescent state in which he is not done.
+  const noting = (s: ClusterState<Counter>): boolean => done(s) || seen.add(existsSync(checkpoint.file)).size > 0;
+  expect(await run(early({ quiescent: { noting } }), { checkpoint })).toMatchObject({ verdict: "holds" });
+  expect([...seen, existsSync(checkpoint.file)]).toEqual([true, false]);
+});
+
+test("the explorer names the steps, since it can't walk them", async () => {
+  const views: SearchView[] = [];
+  const own = spec({ about: "early", build: () => early({ quiescent: { done } }) });
+  const limits = { statesMax: 100, millisecondsMax: Infinity };
+  await search({ title: "early", spec: own, parameters: {} }, limits, (view) => views.push(view));
+  const text = expect.stringMatching(/^After deliver go.*, request prepare.*, done can fail/);
+  expect(views.at(-1)?.failure).toEqual({ text, steps: null });
 });
 
 test("consumes is true or false", () => {

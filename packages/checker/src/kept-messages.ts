@@ -31,11 +31,6 @@ const AFFECTED: ReadonlySet<PropertyResult["kind"]> = new Set([
 const ADVICE =
   "Set network: { consumes: true } to get this as a counterexample, or consumes: false to rely on such messages.";
 
-/** Whether a run has failed only by the second search. Of an error in another thread, only the text is left. */
-export function needsKeptMessage({ failure }: RunResult): boolean {
-  return failure?.error.message.endsWith(ADVICE) === true;
-}
-
 /**
  * The result of a search, in view of the second one.
  *
@@ -105,5 +100,5 @@ function failed(result: RunResult, { name, kind, trace, ending }: PropertyResult
   const properties = result.properties.map((own): PropertyResult =>
     own.keepsMessages === true ? { name: own.name, kind: own.kind, verdict: "unknown", trace: null } : own,
   );
-  return { ...result, verdict: "failed", properties, failure: { error, trace: trace ?? [] } };
+  return { ...result, verdict: "failed", properties, failure: { error, trace: trace ?? [], isOfSecondSearch: true } };
 }

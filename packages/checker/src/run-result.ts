@@ -70,7 +70,12 @@ export interface RunResult extends Progress {
   readonly fieldsSeen?: FieldsSeen;
   /** Why the disk took no more states, if that ended the run. */
   readonly notStored?: string;
-  readonly failure: { readonly error: Error; readonly trace: Trace } | null;
+  readonly failure: {
+    readonly error: Error;
+    readonly trace: Trace;
+    /** Set if a property fails only where deliveries consume their messages. The trace is then not one of this model. */
+    readonly isOfSecondSearch?: true;
+  } | null;
   /** TLC's two estimates of the probability that two states had the same fingerprint. */
   readonly collisionProbability: { readonly optimistic: number; readonly actual: number };
   readonly memory: Explorer["memory"];

@@ -80,19 +80,24 @@ export async function run(
 ): Promise<RunResult> {
   const started = performance.now();
   const system = open(subject, limits.seed, limits.noticesMissingFields);
-  const result = await search(subject, system, { started, limits, onProgress, signal, share });
-  return await judgeAgain(subject, system, result, (variant, bounds) => {
+  const first = await search(subject, system, { started, limits, onProgress, signal, share });
+  const result = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
     const now = performance.now();
     // A search that was loaded has had its time from then on.
     const spent = limits.checkpoint === undefined ? now - started : 0;
     const own = { ...bounds, millisecondsMax: (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - spent };
-    return search(variant, open(variant, limits.seed, false), {
-      started: now,
-      limits: own,
-      onProgress: () => {},
-      signal,
-    });
+    const call = { started: now, limits: own, onProgress: () => {}, signal };
+    return (await search(variant, open(variant, limits.seed, false), call)).result;
   });
+  if (result.limit === null) first.forget();
+  return result;
+}
+
+/** A search that has ended. */
+interface Searched {
+  readonly result: RunResult;
+  /** Removes its checkpoint, unless that may still be of use. */
+  readonly forget: () => void;
 }
 
 /** The arguments of `run`, and when the search began. */
@@ -104,7 +109,7 @@ interface Call {
   readonly share?: Share | undefined;
 }
 
-async function search(subject: Cluster | Model, system: System, call: Call): Promise<RunResult> {
+async function search(subject: Cluster | Model, system: System, call: Call): Promise<Searched> {
   const { started, limits, onProgress, signal, share } = call;
   const { checkpoint, disk: diskPlace } = limits;
   const recorded = system.runs.length === 0 ? null : new RecordedSystem(system);
@@ -231,10 +236,9 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     ...(checkpoints !== null && wasOnDisk ? { notSaved: "a search on the disk is not saved" } : {}),
     ...(found.limit === "disk" ? { notStored: disk?.failure ?? "" } : {}),
   };
-  // The process may only have been paused.
-  if (result.limit === null && !isLate) checkpoints?.remove();
   keepEngineWarm(subject.kind);
-  return result;
+  // The process may only have been paused.
+  return { result, forget: () => (isLate ? undefined : checkpoints?.remove()) };
 }
 
 /** Judges the properties of runs. If that takes until after `end`, or Ctrl-C stops it, they are unknown. */

@@ -54,6 +54,13 @@ describe("GitHub", () => {
     );
   });
 
+  test("the summary lists the runs that were not judged", () => {
+    expect(summaryOf([good])).not.toContain("judged");
+    expect(summaryOf([{ ...good, notes: ["a <b>", "c"] }])).toContain(
+      "<pre>raft/election:race: a &lt;b&gt;&#10;raft/election:race: c</pre>",
+    );
+  });
+
   test("the summary has the reports of what is not as expected, as text", () => {
     const summary = summaryOf([good, { ...broken, report: "a <b>\nc" }]);
     expect(summary).toContain("1 of 2 models and mutants are as expected");

@@ -57,7 +57,16 @@ export function summaryOf(outcomes: readonly Outcome[], diagrams: ReadonlyMap<st
     );
   }
   if (bad.length > REPORTS_MAX) lines.push(`${bad.length - REPORTS_MAX} more are in the log.`, "");
+  lines.push(...notesOf(outcomes.filter(isGood)));
   return `${lines.join("\n")}\n`;
+}
+
+/** The runs that were not judged in models that are as expected. */
+function notesOf(outcomes: readonly Outcome[]): readonly string[] {
+  const notes = outcomes.flatMap(({ title, notes: own = [] }) => own.map((note) => `${title}: ${note}`));
+  if (notes.length === 0) return [];
+  const text = html(notes.join("\n").slice(0, REPORT_LENGTH_MAX)).replaceAll("\n", "&#10;");
+  return ["<details><summary>Some runs were not judged</summary>", "", `<pre>${text}</pre>`, "", "</details>", ""];
 }
 
 /** A counterexample in a form that GitHub draws. */

@@ -14,6 +14,8 @@ export interface Outcome {
   readonly reason: string;
   /** The command's output. */
   readonly report: string;
+  /** Sentences on runs that were not judged, if there are any. */
+  readonly notes?: readonly string[];
 }
 
 /** The outcomes so far; if some are missing, with one more that is not good, so that no server takes a part for the whole. */

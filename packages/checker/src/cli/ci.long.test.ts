@@ -66,3 +66,21 @@ test("a counterexample becomes a test beside its spec", async () => {
   expect(unusual).toMatchObject({ code: 0, stderr: expect.stringContaining("there is no picture, since --emit-test") });
   expect(unusual.stdout).toBe("Written: new/a.ts. By default, vitest only runs files with names such as my.test.ts.\n");
 });
+
+test("the gate, merge and JUnit say which runs were not judged", async () => {
+  workplace.write(
+    "bounded/counter/spec.ts",
+    `import { model, spec, value } from "@quorate/checker";
+    const options = {
+      actions: (action) => ({ add: action(({ n }) => ({ n: n + 1 })) }),
+      constraint: ({ n }) => n < 3,
+      alwaysPossible: { small: ({ n }) => n === 1 },
+    };
+    export default spec({ about: "A counter.", build: () => model({ n: value(0) }, options) });`,
+  );
+  const note = "Not judged for small: runs that go beyond the model's bounds.";
+  const noted = { code: 0, stdout: expect.stringContaining(note) };
+  expect(await workplace.check("--specs", "bounded", "--results", "out/bounded.json")).toMatchObject(noted);
+  expect(await workplace.check("merge", "out/bounded.json", "--junit", "out/bounded.xml")).toMatchObject(noted);
+  expect(workplace.read("out/bounded.xml")).toContain(`<system-out>${note}</system-out>`);
+});

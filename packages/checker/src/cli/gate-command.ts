@@ -12,6 +12,7 @@ import { drawingOf } from "../diagram/drawing.ts";
 import { judge, reasonOf } from "../expectation.ts";
 import { reportModelLine } from "../report/model-line.ts";
 import { reportTrace } from "../report/text.ts";
+import { unjudgedNotes } from "../report/unjudged.ts";
 import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
@@ -116,6 +117,7 @@ function reportModel(
     exitCode,
     reason: reasonOf(result, outcome),
     seconds: result.seconds,
+    notes: unjudgedNotes(result),
     draw: drawingOf(result, async () => buildSpec(name, await loadSpec(files), parameters)),
   };
   reportModelLine(console, `${name}:${model}`, expect, result, outcome);

@@ -22,6 +22,7 @@ const outcome = z
     seconds: z.number(),
     reason: z.string(),
     report: z.string(),
+    notes: z.array(z.string()).exactOptional(),
   })
   .exactOptional();
 

@@ -19,6 +19,7 @@ import type { Table } from "../report/matrix.ts";
 import { reportModelLine } from "../report/model-line.ts";
 import { reportReduction } from "../report/reduction.ts";
 import { reportActions, reportCounts, reportProperties, reportTrace, titleOf } from "../report/text.ts";
+import { unjudgedNotes } from "../report/unjudged.ts";
 import type { Progress, RunLimits, RunResult } from "../run.ts";
 import type { Matrix, ParameterValues, Spec } from "../spec.ts";
 import { runTogether } from "../workers/run-together.ts";
@@ -228,6 +229,7 @@ async function runOne(
     exitCode,
     reason: reasonOf(result, outcome),
     seconds: result.seconds,
+    notes: unjudgedNotes(result),
     draw: drawingOf(result, () => buildSpec(title, spec, parameters)),
   };
   return { verdict, result };

@@ -134,7 +134,8 @@ export interface SearchView {
   /** Whether a constraint kept states from being explored. */
   readonly isConstrained: boolean;
   /** The error that ended it, with the path to it. */
-  readonly failure: { readonly text: string; readonly steps: readonly string[] } | null;
+  /** Its steps are null if they can't be walked in this model. */
+  readonly failure: { readonly text: string; readonly steps: readonly string[] | null } | null;
 }
 
 /** All that the page shows besides a state. It gets a new one after each change. */

@@ -6,6 +6,7 @@ import { REASON, unreachedText, violationText } from "../report/text.ts";
 import { open } from "../run.ts";
 import type { Progress, PropertyResult, RunResult } from "../run.ts";
 import { buildSpec, runSpec } from "../run-spec.ts";
+import { actionText } from "../trace/text.ts";
 import type { Finding, SearchView } from "./messages.ts";
 import { Walk } from "./walk.ts";
 import type { Loaded, SearchLimits } from "./work.ts";
@@ -64,8 +65,16 @@ function viewOf(walk: Walk, result: RunResult, isRunning: boolean): SearchView {
     findings: properties.map((property) => findingOf(walk, property, isRunning, isConstrained)),
     limit: isRunning ? "" : endOf(result),
     isConstrained,
-    failure: failure === null ? null : { text: failure.error.message, steps: walk.stepsOf(failure.trace) },
+    failure: failureOf(walk, failure),
   };
+}
+
+function failureOf(walk: Walk, failure: RunResult["failure"]): SearchView["failure"] {
+  if (failure === null) return null;
+  const { error, trace, isOfSecondSearch } = failure;
+  if (isOfSecondSearch !== true) return { text: error.message, steps: walk.stepsOf(trace) };
+  const steps = trace.flatMap(({ action }) => (action === null ? [] : [actionText(action)]));
+  return { text: `After ${steps.length === 0 ? "the start" : steps.join(", ")}, ${error.message}`, steps: null };
 }
 
 /** Why the search left states unexplored; empty if it did not. */

@@ -77,6 +77,8 @@ export interface Verdict {
   /** Why it is not as expected; empty if it is. */
   readonly reason: string;
   readonly seconds: number;
+  /** Sentences on runs that were not judged. */
+  readonly notes?: readonly string[];
   /** Draws the counterexample, if it has one. */
   readonly draw?: (() => Promise<Diagram>) | null;
 }
@@ -168,11 +170,12 @@ export class ShardRun {
   }
 
   /** Everything reported since the last call belongs to this piece of work. */
-  end(index: number, { exitCode, reason, seconds, draw = null }: Verdict, table?: Table): void {
+  end(index: number, { exitCode, reason, seconds, notes = [], draw = null }: Verdict, table?: Table): void {
     const { title, spec, file } = this.#all[index] as Work;
     const report = this.#lines.join("\n");
     this.#lines = [];
-    const outcome = { spec, file: relative(".", file), title, exitCode, seconds, reason, report };
+    const noted = notes.length === 0 ? {} : { notes };
+    const outcome = { spec, file: relative(".", file), title, exitCode, seconds, reason, report, ...noted };
     this.#results.push({ index, exitCode, report, outcome, ...(table === undefined ? {} : { table }) });
     if (exitCode !== EXIT.ok && isGitHub(process.env)) {
       this.console.note(annotationOf(outcome, process.env));

@@ -4,8 +4,9 @@ import type { Expectation } from "../manifest.ts";
 import type { RunResult } from "../run.ts";
 import { count } from "./console.ts";
 import type { Console } from "./console.ts";
+import { unjudgedNotes } from "./unjudged.ts";
 
-/** Prints a model's result on one line, and what is not as expected. */
+/** Prints a model's result on one line, and below it what is not as expected or was not judged. */
 export function reportModelLine(
   console: Console,
   title: string,
@@ -21,4 +22,5 @@ export function reportModelLine(
   const counts = `${count(result.distinct)} distinct, ${count(result.generated)} generated, depth ${result.depth}${hasOwnCounts ? ", reduced" : ""}`;
   console.report(`${mark}  ${title.padEnd(58)} ${verdict}  ${colors.dim(`${counts}, ${result.seconds.toFixed(2)} s`)}`);
   for (const difference of differences) console.report(colors.red(`        ${difference}`));
+  for (const note of unjudgedNotes(result)) console.report(colors.dim(`        ${note}`));
 }

@@ -39,12 +39,12 @@ export function failureOf(error: unknown): Failure {
 /** A result in the form in which a thread sends it. A spec may throw what can't be copied, and the report needs only its stack. */
 export function sendable(result: RunResult): RunResult {
   if (result.failure === null) return result;
-  const { error, trace } = result.failure;
+  const { error } = result.failure;
   const bare = ({ message, stack }: Error, cause?: Error): Error =>
     Object.assign(new Error(message, { cause }), { stack });
   return {
     ...result,
-    failure: { error: bare(error, error.cause instanceof Error ? bare(error.cause) : undefined), trace },
+    failure: { ...result.failure, error: bare(error, error.cause instanceof Error ? bare(error.cause) : undefined) },
   };
 }
 

@@ -44,9 +44,11 @@ export function Notices(props: Props): VNode {
       {search.failure !== null && (
         <p class="bad">
           The search has failed: {search.failure.text}{" "}
-          <button type="button" onClick={() => onJump(search.failure?.steps ?? [])}>
-            go there
-          </button>
+          {search.failure.steps !== null && (
+            <button type="button" onClick={() => onJump(search.failure?.steps ?? [])}>
+              go there
+            </button>
+          )}
         </p>
       )}
       {violation !== undefined && !broken.includes(violation.name) && <p class="bad">{violation.text}</p>}
