@@ -158,3 +158,11 @@ test("random runs go on when memory is too short to count more states", async ()
   expect([runs, add.mock.calls.length]).toEqual([RUNS.runsMax, 1]);
   add.mockRestore();
 });
+
+test("steps are taken however little time there is", async () => {
+  // By this clock, finding the initial state takes longer than a turn.
+  let now = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 30));
+  const { steps } = await simulate(counters(), { millisecondsMax: 0 }).finally(() => clock.mockRestore());
+  expect(steps).toBeGreaterThan(0);
+});

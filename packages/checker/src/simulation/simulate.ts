@@ -91,7 +91,9 @@ export async function simulate(
       if (runs.count > before) coverage.note(seed + before);
     }
   };
-  while (!isOver() && performance.now() < started + millisecondsMax && signal?.aborted !== true && !isHeapFull()) {
+  // However little time there is, the first run takes a step if it has one.
+  const hasTime = (): boolean => runs.steps + runs.count === 0 || performance.now() < started + millisecondsMax;
+  while (!isOver() && hasTime() && signal?.aborted !== true && !isHeapFull()) {
     const blame = (): string => `${lastCall.name} has not returned for ${CALL_MILLISECONDS_MAX / 1000} s`;
     const late = latenessOf(CALL_MILLISECONDS_MAX, work, blame);
     if (late !== null) runs.fault = { type: "failed", error: new Error(late) };
