@@ -7,7 +7,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import { range, revisionOf } from "../store/index.ts";
-import type { Bytes, KeyRange, KeyValue, LeaseId, RangeOp, TxnOp } from "../store/types.ts";
+import type { Bytes, Compare, KeyRange, KeyValue, LeaseId, PutOp, RangeOp, TxnOp } from "../store/types.ts";
 import { fail, MEMBER_FAULTS } from "./errors.ts";
 import { randomLeaseId } from "./lease-ids.ts";
 import { resultOf } from "./member.ts";
@@ -35,17 +35,34 @@ export class Contenders {
     this.#keys = { key: `${name}/`, rangeEnd: `${name}0` };
   }
 
-  /** Adds a key for the lease, or writes the one that it has again. That tells earlier calls with the same lease of this one. */
-  async join(lease: LeaseId, value: Bytes, requestBytes: number): Promise<KeyValue> {
+  /**
+   * Adds a key for the lease, or writes the one that it has again. That tells earlier calls with the same lease of this one.
+   *
+   * A write may be committed long after its call was given up, and must not undo a Proclaim then. So a value is only replaced if the
+   * key is unchanged since this member saw it, while the client was waiting.
+   */
+  async join(lease: LeaseId, value: Bytes, requestBytes: number, client: UnaryContext): Promise<KeyValue> {
     const key = this.#keys.key + BigInt(lease).toString(16);
-    const success = [putOf(key, value, lease), { ...FIRST, key, rangeEnd: "" }];
-    const { value: result } = await this.#member.propose(
-      { type: "txn", compare: [], success, failure: [] },
-      requestBytes,
-    );
-    const [, response] = resultOf(result, "txn").responses;
-    const written = response?.type === "range" ? response.kvs[0] : undefined;
-    if (written === undefined) throw new Error("A key that was just written is missing.");
+    const read = { ...FIRST, key, rangeEnd: "" };
+    const success = [putOf(key, value, lease), read];
+    const putIf = async (condition: Compare, otherwise: readonly PutOp[]): Promise<[boolean, KeyValue | null]> => {
+      const txn: TxnOp = { type: "txn", compare: [condition], success, failure: [...otherwise, read] };
+      const { succeeded, responses } = resultOf((await this.#member.propose(txn, requestBytes)).value, "txn");
+      const response = responses.at(-1);
+      return [succeeded, response?.type === "range" ? (response.kvs[0] ?? null) : null];
+    };
+    // This also holds for a missing key.
+    const isUnchanged = modified(key, "less", revisionOf(this.#member.backend.store()) + 1);
+    const [, written] = await putIf(isUnchanged, [{ ...putOf(key, "", lease), ignoreValue: true }]);
+    if (written === null) throw new Error("A key that was just written is missing.");
+    for (let seen = written; seen.value !== value && !client.isOver; ) {
+      const [isPut, found] = await putIf(modified(key, "equal", seen.modRevision), []);
+      if (found?.createRevision !== written.createRevision) break;
+      if (isPut) return found;
+      // Another call's new value counts as the later one.
+      if (found.value !== written.value) break;
+      seen = found;
+    }
     return written;
   }
 
@@ -104,7 +121,7 @@ export class Contenders {
   #leaving({ key, createRevision, modRevision }: KeyValue): TxnOp {
     const unlessWritten: TxnOp = {
       type: "txn",
-      compare: [{ key, rangeEnd: "", target: "mod", result: "equal", revision: modRevision }],
+      compare: [modified(key, "equal", modRevision)],
       success: [{ type: "deleteRange", key, rangeEnd: "", prevKv: false }],
       failure: [],
     };
@@ -143,7 +160,11 @@ const FIRST = {
   maxCreateRevision: 0,
 } as const;
 
-export function putOf(key: Bytes, value: Bytes, lease: LeaseId): TxnOp["success"][number] {
+function modified(key: Bytes, result: "less" | "equal", revision: number): Compare {
+  return { key, rangeEnd: "", target: "mod", result, revision };
+}
+
+export function putOf(key: Bytes, value: Bytes, lease: LeaseId): PutOp {
   return { type: "put", key, value, lease, prevKv: false, ignoreValue: false, ignoreLease: false };
 }
 

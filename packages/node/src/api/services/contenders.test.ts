@@ -195,6 +195,54 @@ test("an election has one leader at a time, who can change the value and resign"
   expect(await call("election/proclaim", {})).toEqual(failed('"leader" field must be provided'));
 });
 
+describe("a campaign whose write is late", () => {
+  const KEY = { key: encoded("job/a") };
+  const proclaim = (value: string): Promise<object> =>
+    call("election/proclaim", { leader: { ...KEY, rev: 2, lease: 10 }, value: encoded(value) });
+  const holds = (value: string): object => ({ kvs: [{ value: encoded(value) }] });
+
+  /** Holds back the next command. The result resolves, once that has come, with a function that lets it through. */
+  function holdNext(): Promise<() => void> {
+    const propose = served.backend.propose.bind(served.backend);
+    return new Promise((onHeld) => {
+      const spy = vi.spyOn(served.backend, "propose").mockImplementationOnce(async (command) => {
+        spy.mockRestore();
+        await new Promise<void>(onHeld);
+        return await propose(command);
+      });
+    });
+  }
+
+  test("does not undo a proclamation after it was given up", async () => {
+    const held = holdNext();
+    const body = JSON.stringify({ name, lease: 10, value: encoded("starting") });
+    await ask(served.address, "/v3/election/campaign", body, { headers: { "Grpc-Timeout": "10m" } });
+    const arrive = await held;
+    await campaign(10, "starting");
+    await proclaim("serving");
+    arrive();
+    expect(await call("kv/range", KEY)).toMatchObject({ header: header(4), ...holds("serving") });
+  });
+
+  test.each([
+    ["does not undo a proclamation that overtakes its second write", "serving", "serving"],
+    ["still writes its value if other calls have only written the old one again", "old", "new"],
+  ])("%s", async (_, proclaimed, expected) => {
+    await campaign(10, "old");
+    const first = holdNext();
+    const late = campaign(10, "new");
+    const arrive = await first;
+    await campaign(10, "old");
+    const second = holdNext();
+    arrive();
+    const arriveAgain = await second;
+    await proclaim(proclaimed);
+    arriveAgain();
+    expect(await late).toMatchObject({ leader: { rev: "2" } });
+    expect(await call("kv/range", KEY)).toMatchObject(holds(expected));
+  });
+});
+
 test("an observer sees each new leader and value", async () => {
   const [request, answered] = open(served.address, "/v3/election/observe");
   request.end(JSON.stringify({ name }));

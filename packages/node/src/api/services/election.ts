@@ -32,7 +32,7 @@ export function electionMethods(member: ApiMember, hub: WatchHub): readonly Name
         const { name } = request;
         const contenders = new Contenders(member, hub, textOf(name));
         const lease = await leaseOrNew(member, grantableLeaseIdOf(request.lease));
-        const place = await contenders.join(lease, textOf(request.value), size);
+        const place = await contenders.join(lease, textOf(request.value), size, client);
         if (!(await contenders.untilFirst(place, client))) fail(NOT_LEADER);
         const leader = { name, key: bufferOf(place.key), rev: place.createRevision, lease: leaseIdToInt64(lease) };
         return { header: member.header(), leader };

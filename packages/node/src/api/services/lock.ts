@@ -23,7 +23,7 @@ export function lockMethods(member: ApiMember, hub: WatchHub): readonly NamedMet
     voterUnary<LockRequest, LockResponse>(member, { ...service, method: "Lock" }, async (request, size, client) => {
       const contenders = new Contenders(member, hub, textOf(request.name));
       const lease = await leaseOrNew(member, grantableLeaseIdOf(request.lease));
-      const place = await contenders.join(lease, "", size);
+      const place = await contenders.join(lease, "", size, client);
       if (!(await contenders.untilFirst(place, client))) fail(LEASE_ENDED);
       return { header: member.header(), key: bufferOf(place.key) };
     }),
