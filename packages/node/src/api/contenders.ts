@@ -6,7 +6,7 @@
  */
 
 import { setTimeout } from "node:timers/promises";
-import { range, revisionOf } from "../store/index.ts";
+import { leaseTtlOf, range, revisionOf } from "../store/index.ts";
 import type { Bytes, Compare, KeyRange, KeyValue, LeaseId, PutOp, RangeOp, TxnOp } from "../store/types.ts";
 import { fail, MEMBER_FAULTS } from "./errors.ts";
 import { randomLeaseId } from "./lease-ids.ts";
@@ -19,6 +19,8 @@ import type { WatchHub } from "./watch/hub.ts";
 
 /** In seconds, as in etcd. */
 const OWN_LEASE_TTL = 60;
+
+export const LOST_PLACE = "the call lost its place in line, but its lease is alive: repeat the call";
 
 /** A contender's key, which identifies it together with the revision of its creation. */
 export type Place = { readonly key: Bytes; readonly createRevision: number };
@@ -72,8 +74,8 @@ export class Contenders {
   }
 
   /**
-   * Waits until no key is older than `joined`. Resolves with false if that has ended with its lease by then. Leaves if the client
-   * does not wait so long, or the member stops.
+   * Waits until no key is older than `joined`. Resolves with false if that is deleted by then. Leaves if the client does not wait
+   * so long, or the member stops.
    */
   async untilFirst(joined: KeyValue, client: UnaryContext): Promise<boolean> {
     const member = this.#member;
@@ -180,6 +182,11 @@ export async function changeIfThere(
   const compare = [{ key, rangeEnd: "", target: "create", result: "equal", revision: createRevision }] as const;
   const { value } = await member.propose({ type: "txn", compare, success: [op], failure: [] }, requestBytes);
   return resultOf(value, "txn").succeeded;
+}
+
+/** Whether the lease exists. A key can be deleted without it, for example by an earlier call that was given up. */
+export function isAlive(member: ApiMember, lease: LeaseId): boolean {
+  return leaseTtlOf(member.backend.store(), lease) !== null;
 }
 
 /** The client's lease, or a new one that ends by itself. */

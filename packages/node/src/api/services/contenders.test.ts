@@ -163,6 +163,18 @@ test("a client whose lease ends while it waits does not get the lock", async () 
   expect(await second).toMatchObject({ status: 500, code: 2, error: "mutex: session is expired" });
 });
 
+test.each([
+  ["lock/lock", "mutex: the call lost its place in line, but its lease is alive: repeat the call"],
+  ["election/campaign", "election: not leader: the call lost its place in line, but its lease is alive: repeat the call"],
+])("%s says to repeat the call if its key is deleted while its lease lives", async (path, error) => {
+  await lock(10);
+  const second = call(path, { name, lease: 11 });
+  await waiting(1);
+  served.backend.apply([del("job/b"), del("job/a")]);
+  expect(await second).toMatchObject({ status: 500, code: 2, error });
+  expect(await call(path, { name, lease: 11 })).toMatchObject({ status: 200 });
+});
+
 test("without a lease, a lock has one of a minute", async () => {
   const { key } = (await lock(0)) as { key: string };
   const id = BigInt(`0x${Buffer.from(key, "base64").toString().split("/")[1]}`);

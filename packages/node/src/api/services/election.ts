@@ -2,7 +2,7 @@
 
 import { bufferOf } from "../../server/backend.ts";
 import { revisionOf } from "../../store/index.ts";
-import { changeIfThere, Contenders, leaseOrNew, putOf } from "../contenders.ts";
+import { changeIfThere, Contenders, isAlive, leaseOrNew, LOST_PLACE, putOf } from "../contenders.ts";
 import type { Place } from "../contenders.ts";
 import { grantableLeaseIdOf, keyValueMessage, textOf } from "../convert.ts";
 import { fail } from "../errors.ts";
@@ -23,6 +23,9 @@ const NOT_LEADER: Status = { code: CODE.unknown, message: "election: not leader"
 const NO_LEADER: Status = { code: CODE.unknown, message: "election: no leader" };
 const NO_KEY: Status = { code: CODE.unknown, message: '"leader" field must be provided' };
 
+/** Begins with etcd's text, which clients may look for. */
+const KEY_DELETED: Status = { code: CODE.unknown, message: `${NOT_LEADER.message}: ${LOST_PLACE}` };
+
 export function electionMethods(member: ApiMember, hub: WatchHub): readonly NamedMethod[] {
   return [
     voterUnary<CampaignRequest, CampaignResponse>(
@@ -33,7 +36,7 @@ export function electionMethods(member: ApiMember, hub: WatchHub): readonly Name
         const contenders = new Contenders(member, hub, textOf(name));
         const lease = await leaseOrNew(member, grantableLeaseIdOf(request.lease));
         const place = await contenders.join(lease, textOf(request.value), size, client);
-        if (!(await contenders.untilFirst(place, client))) fail(NOT_LEADER);
+        if (!(await contenders.untilFirst(place, client))) fail(isAlive(member, lease) ? KEY_DELETED : NOT_LEADER);
         const leader = { name, key: bufferOf(place.key), rev: place.createRevision, lease: leaseIdToInt64(lease) };
         return { header: member.header(), leader };
       },

@@ -1,7 +1,7 @@
 /** The service Lock of etcd's package v3lockpb. */
 
 import { bufferOf } from "../../server/backend.ts";
-import { Contenders, leaseOrNew } from "../contenders.ts";
+import { Contenders, isAlive, leaseOrNew, LOST_PLACE } from "../contenders.ts";
 import { grantableLeaseIdOf, textOf } from "../convert.ts";
 import { fail } from "../errors.ts";
 import type { ApiMember } from "../member.ts";
@@ -15,6 +15,8 @@ import type { WatchHub } from "../watch/hub.ts";
 
 /** etcd's text, which has no code of its own there. */
 const LEASE_ENDED: Status = { code: CODE.unknown, message: "mutex: session is expired" };
+/** etcd reports this case as an expired session too. */
+const KEY_DELETED: Status = { code: CODE.unknown, message: `mutex: ${LOST_PLACE}` };
 
 const service = { package: "v3lockpb", service: "Lock" };
 
@@ -24,7 +26,7 @@ export function lockMethods(member: ApiMember, hub: WatchHub): readonly NamedMet
       const contenders = new Contenders(member, hub, textOf(request.name));
       const lease = await leaseOrNew(member, grantableLeaseIdOf(request.lease));
       const place = await contenders.join(lease, "", size, client);
-      if (!(await contenders.untilFirst(place, client))) fail(LEASE_ENDED);
+      if (!(await contenders.untilFirst(place, client))) fail(isAlive(member, lease) ? KEY_DELETED : LEASE_ENDED);
       return { header: member.header(), key: bufferOf(place.key) };
     }),
 
