@@ -57,7 +57,7 @@ export class Contenders {
     const isUnchanged = modified(key, "less", revisionOf(this.#member.backend.store()) + 1);
     const [, written] = await putIf(isUnchanged, [{ ...putOf(key, "", lease), ignoreValue: true }]);
     if (written === null) throw new Error("A key that was just written is missing.");
-    for (let seen = written; seen.value !== value && !client.isOver; ) {
+    for (let seen = written; seen.value !== value && !client.isOver;) {
       const [isPut, found] = await putIf(modified(key, "equal", seen.modRevision), []);
       if (found?.createRevision !== written.createRevision) break;
       if (isPut) return found;
@@ -71,6 +71,14 @@ export class Contenders {
   /** The oldest contender. */
   first(): KeyValue | null {
     return this.#find({ ...FIRST, ...this.#keys });
+  }
+
+  /** The oldest contender with its first value, if it has led from the start and that is not compacted; otherwise with its newest. */
+  firstAsElected(): KeyValue | null {
+    const leader = this.first();
+    if (leader === null || leader.createRevision === leader.modRevision) return leader;
+    const then = this.#find({ ...FIRST, ...this.#keys, revision: leader.createRevision });
+    return then?.key === leader.key ? then : leader;
   }
 
   /**

@@ -36,3 +36,4 @@ export { readsOf } from "./txn.ts";
 export type { Reads } from "./txn.ts";
 export { countNow, eachKeyNow } from "./versions.ts";
 export type * from "./types.ts";
+export { versionAfter } from "./versions.ts";

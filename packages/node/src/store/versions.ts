@@ -27,6 +27,14 @@ export function keyAt(state: StoreState, key: Bytes, revision: number): KeyValue
   return past !== null && revision < past.until ? past.kv : null;
 }
 
+/** The version that has replaced `kv`. Null if there is none, if the key was deleted instead, or if `kv` was compacted. */
+export function versionAfter(state: StoreState, kv: KeyValue): KeyValue | null {
+  const past = pastAt(state, kv);
+  if (past?.kv.modRevision !== kv.modRevision || past.until <= state.compacted) return null;
+  const next = keyAt(state, kv.key, past.until);
+  return next?.createRevision === kv.createRevision ? next : null;
+}
+
 /**
  * Leads to all keys of a range at a revision, 0 for the newest. Also returns some versions that do not exist at that revision,
  * so that the caller can pause between them: see `isVisible`. Current versions have no end.

@@ -3,6 +3,7 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { leaseOf } from "../../store/index.ts";
 import { del, put } from "../../store/testing/requests.ts";
+import type { ClientCommand, PutOp } from "../../store/types.ts";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
 import { ask, lines, open } from "../testing/web.ts";
@@ -165,7 +166,10 @@ test("a client whose lease ends while it waits does not get the lock", async () 
 
 test.each([
   ["lock/lock", "mutex: the call lost its place in line, but its lease is alive: repeat the call"],
-  ["election/campaign", "election: not leader: the call lost its place in line, but its lease is alive: repeat the call"],
+  [
+    "election/campaign",
+    "election: not leader: the call lost its place in line, but its lease is alive: repeat the call",
+  ],
 ])("%s says to repeat the call if its key is deleted while its lease lives", async (path, error) => {
   await lock(10);
   const second = call(path, { name, lease: 11 });
@@ -272,4 +276,48 @@ test("an observer sees each new leader and value", async () => {
   await next;
   expect(await value()).toMatchObject({ result: { kv: { value: encoded("two") } } });
   response.destroy();
+});
+
+describe("an observer that is behind", () => {
+  const proclaimed = (value: string): PutOp => ({ ...put("job/a", value), lease: "10" });
+
+  /** The values that an observer receives for `commands`, which are applied at once, up to the value "last". */
+  async function observed(commands: readonly ClientCommand[]): Promise<string[]> {
+    const [request, answered] = open(served.address, "/v3/election/observe");
+    request.end(JSON.stringify({ name }));
+    await waiting(1);
+    served.backend.apply(commands);
+    const response = await answered;
+    const values: string[] = [];
+    for await (const line of lines(response)) {
+      values.push(Buffer.from((line as { result: { kv: { value: string } } }).result.kv.value, "base64").toString());
+      if (values.at(-1) === "last") break;
+    }
+    response.destroy();
+    return values;
+  }
+
+  test("receives each value of a leader, even if they don't fit into the connection at once", async () => {
+    const values = [...Array.from({ length: 50 }, (_, at) => String(at).padEnd(20_000)), "same", "same", "last"];
+    expect((await observed(values.map(proclaimed))).map((value) => value.trim())).toEqual(
+      values.map((value) => value.trim()),
+    );
+  });
+
+  test("receives a leader's last values before those of the next one", async () => {
+    served.backend.apply([proclaimed("first")]);
+    const commands = [proclaimed("second"), put("job/b", "waiting"), put("job/b", "last"), del("job/a")];
+    expect(await observed(commands)).toEqual(["first", "second", "last"]);
+  });
+
+  test("does not receive a value that a contender had only while it waited", async () => {
+    const commands = [proclaimed("gone"), put("job/b", "waiting"), put("job/b", "last"), del("job/a")];
+    expect(await observed(commands)).toEqual(["last"]);
+  });
+
+  test("continues with the newest value after a compaction", async () => {
+    served.backend.apply([proclaimed("first")]);
+    const commands = [proclaimed("compacted"), proclaimed("last"), { type: "compact", revision: 4 } as const];
+    expect(await observed(commands)).toEqual(["first", "last"]);
+  });
 });

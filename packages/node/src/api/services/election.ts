@@ -1,7 +1,8 @@
 /** The service Election of etcd's package v3electionpb. */
 
 import { bufferOf } from "../../server/backend.ts";
-import { revisionOf } from "../../store/index.ts";
+import { revisionOf, versionAfter } from "../../store/index.ts";
+import type { KeyValue } from "../../store/types.ts";
 import { changeIfThere, Contenders, isAlive, leaseOrNew, LOST_PLACE, putOf } from "../contenders.ts";
 import type { Place } from "../contenders.ts";
 import { grantableLeaseIdOf, keyValueMessage, textOf } from "../convert.ts";
@@ -78,7 +79,10 @@ function placeOf({ key, rev }: LeaderKey): Place {
   return { key: textOf(key), createRevision: numberOf(rev) };
 }
 
-/** Sends the newest value whenever the client has room for it, not each one. */
+/**
+ * Sends each value of a leader, from the store's history, so nothing is queued for a slow client. As in etcd, it then continues with
+ * the current leader, and may skip others in between.
+ */
 function observe(member: ApiMember, hub: WatchHub): NamedMethod {
   return stream<LeaderRequest, LeaderResponse>(
     member,
@@ -92,16 +96,23 @@ function observe(member: ApiMember, hub: WatchHub): NamedMethod {
           demandVoter(member);
           await member.backend.linearize();
           const contenders = new Contenders(member, hub, textOf(name));
-          let shown = 0;
+          let shown: KeyValue | null = null;
+          let wasVacant = false;
           show = () => {
             stop();
-            if (!isOpen) return;
-            const revision = revisionOf(member.backend.store());
-            const leader = contenders.first();
-            const isNew = leader !== null && leader.modRevision !== shown;
-            shown = leader?.modRevision ?? 0;
-            const hasRoom = !isNew || send({ header: member.header(revision), kv: keyValueMessage(leader) });
-            if (hasRoom) stop = contenders.onChange(leader, revision, show);
+            const store = member.backend.store();
+            const revision = revisionOf(store);
+            while (isOpen) {
+              const next = shown === null ? null : versionAfter(store, shown);
+              const leader = next ?? (wasVacant ? contenders.firstAsElected() : contenders.first());
+              const isNew = leader !== null && leader.modRevision !== shown?.modRevision;
+              [shown, wasVacant] = [leader, leader === null];
+              if (!isNew) {
+                stop = contenders.onChange(leader, revision, show);
+                return;
+              }
+              if (!send({ header: member.header(revision), kv: keyValueMessage(leader) })) return;
+            }
           };
           show();
         },
