@@ -80,10 +80,10 @@ test("a client without a certificate is refused, whatever it sends", async () =>
   expect(a.got).toEqual([]);
 });
 
-test("a resumed TLS session that began without a certificate is refused", async () => {
+test("a TLS session can't be resumed", async () => {
   const a = await openMember("a", { tls: good });
   const { isResumed, heard } = await resume({ host: "127.0.0.1", port: a.port, ca: [ca.cert] });
-  expect(isResumed).toBe(true);
+  expect(isResumed).toBe(false);
   const text = "a certificate is required, but there is none";
   expect(heard).toEqual([expect.stringContaining(text), expect.stringContaining(text)]);
 });

@@ -116,7 +116,7 @@ export function tlsOf({ cert, key }: Pair, ca: Pair | null, more: Partial<TlsIde
   };
 }
 
-/** Resumes the TLS session of an earlier connection that the server has closed. Returns the data received on both. */
+/** Tries to resume the TLS session of an earlier connection that the server has closed. Returns the data received on both. */
 export async function resume(
   options: ConnectionOptions,
 ): Promise<{ readonly isResumed: boolean; readonly heard: string[] }> {

@@ -22,27 +22,17 @@ const TRUST_REASONS: ReadonlyMap<string, string> = new Map([
   ["UNABLE_TO_GET_ISSUER_CERT", LACKS_ROOT],
 ]);
 
-/**
- * Why the connecting side's certificate is not trusted; null if it is. Checks for the certificate and its dates, since a
- * resumed TLS session counts as authorized even if it began without one, or that has expired since.
- */
+/** Why the connecting side's certificate is not trusted; null if it is. */
 export function trustFault(socket: TLSSocket): string | null {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return "a certificate is required, but there is none";
+  if (socket.authorized) return null;
   // Declared as an error, but in fact OpenSSL's code.
-  const code = socket.authorized ? dateCode(certificate) : String(socket.authorizationError);
-  if (code === null) return null;
+  const code = String(socket.authorizationError);
   const { validFrom, validTo } = certificate;
   const times = `it is valid from ${validFrom} to ${validTo}, and now is ${new Date().toUTCString()}`;
   const reason = TRUST_REASONS.get(code) ?? `is not signed by a trusted CA (${code})`;
   return `the certificate of ${subjectOf(certificate)} ${reason}: ${times}`;
-}
-
-/** OpenSSL's code for a certificate that is not valid now; null if it is. */
-function dateCode({ validFrom, validTo }: X509Certificate): string | null {
-  const now = new Date();
-  if (now > new Date(validTo)) return "CERT_HAS_EXPIRED";
-  return now < new Date(validFrom) ? "CERT_NOT_YET_VALID" : null;
 }
 
 /**

@@ -1,8 +1,11 @@
+import { once } from "node:events";
 import { chmodSync, rmSync, writeFileSync } from "node:fs";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { afterEach, expect, test } from "vitest";
-import { faultOf, filesIn, folderWith, makeCa, makePair, tlsOf } from "./fixture.ts";
-import { loadTls, TlsError } from "./tls.ts";
+import { createServer } from "node:tls";
+import { afterEach, expect, onTestFinished, test } from "vitest";
+import { faultOf, filesIn, folderWith, makeCa, makePair, resume, tlsOf } from "./fixture.ts";
+import { loadTls, serverOptions, TlsError } from "./tls.ts";
 import type { TlsFiles } from "./tls.ts";
 
 const ca = await makeCa();
@@ -126,3 +129,24 @@ test("a CA whose first line is commented out is not trusted", async () => {
   const tls = await loadTls(filesIn(setUp({ "ca.pem": `${second.cert}\n#${ca.cert}` })), new Date(), () => undefined);
   expect(await faultOf(tls, tlsOf(pair, ca))).toContain("is not signed by a trusted CA");
 });
+
+test.each(["TLSv1.2", "TLSv1.3"] as const)(
+  "%s resumes sessions only if no certificate is required",
+  async (maxVersion) => {
+    const server = createServer(serverOptions(tlsOf(pair, ca)), (socket) => void socket.end("hello"));
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void server.close());
+    const options = {
+      host: "127.0.0.1",
+      port: (server.address() as AddressInfo).port,
+      ...pair,
+      ca: ca.cert,
+      maxVersion,
+    };
+    expect(await resume(options)).toEqual({ isResumed: false, heard: ["hello", "hello"] });
+    server.setSecureContext(serverOptions(tlsOf(pair, ca)));
+    expect(await resume(options)).toMatchObject({ isResumed: false });
+    server.setSecureContext(serverOptions(tlsOf(pair, ca, { clientCertAuth: false })));
+    expect(await resume(options)).toMatchObject({ isResumed: true });
+  },
+);

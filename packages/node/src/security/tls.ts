@@ -3,7 +3,7 @@
  * the other side are verified with it, in both directions.
  */
 
-import { createPrivateKey, X509Certificate } from "node:crypto";
+import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { createSecureContext } from "node:tls";
@@ -189,7 +189,10 @@ function contextOf({ cert, key, ca, crl }: TlsIdentity): ContextOptions {
 
 /** For `tls.createServer` and `setSecureContext`. */
 export function serverOptions(tls: TlsIdentity): NodeTlsOptions {
-  return { ...contextOf(tls), requestCert: tls.clientCertAuth, rejectUnauthorized: tls.clientCertAuth };
+  const { clientCertAuth } = tls;
+  // A resumed session skips the check of certificates. Node keeps no sessions, so without tickets none is resumed.
+  const secureOptions = clientCertAuth ? constants.SSL_OP_NO_TICKET : 0;
+  return { ...contextOf(tls), requestCert: clientCertAuth, rejectUnauthorized: clientCertAuth, secureOptions };
 }
 
 /** For `tls.connect`. */
