@@ -25,7 +25,7 @@ export type Wishes = {
   readonly host?: string;
   /** In place of all these. */
   readonly onlyHost?: string;
-  readonly isServerOnly?: boolean;
+  readonly onlyUsage?: "serverAuth" | "clientAuth";
 };
 
 /** With `ca`, an intermediate CA. */
@@ -54,7 +54,7 @@ export async function makePair({
   notAfter,
   host,
   onlyHost,
-  isServerOnly = false,
+  onlyUsage,
 }: Wishes = {}): Promise<Pair> {
   const { cert, private: key } = await generate([{ name: "commonName", value: name }], {
     keyType: "ec",
@@ -65,7 +65,7 @@ export async function makePair({
     extensions: [
       { name: "basicConstraints", cA: false },
       { name: "keyUsage", digitalSignature: true },
-      { name: "extKeyUsage", serverAuth: true, clientAuth: !isServerOnly },
+      { name: "extKeyUsage", serverAuth: onlyUsage !== "clientAuth", clientAuth: onlyUsage !== "serverAuth" },
       {
         name: "subjectAltName",
         altNames:

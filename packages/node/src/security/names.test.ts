@@ -27,7 +27,23 @@ test("an intermediate CA needs its root, and a member's check of its own certifi
   }
 });
 
-test("the reason for a server's certificate names the missing usage", async () => {
-  const server = tlsOf(await makePair({ ca, isServerOnly: true }), ca);
-  expect(await faultOf(good, server)).toContain("may not be used to connect, which needs the key usage clientAuth");
+test("the reason for a server's certificate names the missing usage, and a member's check of its own agrees", async () => {
+  const server = tlsOf(await makePair({ ca, onlyUsage: "serverAuth" }), ca);
+  const reason = "the certificate of CN=member may not be used to connect, which needs the key usage clientAuth";
+  expect(await faultOf(good, server)).toBe(reason);
+  expect(ownTrustFault(server)).toBe(reason);
+  expect(ownTrustFault({ ...server, ca: null, clientCertAuth: false })).toBeNull();
+});
+
+test("a member's check of its own certificate finds that it is only for clients", async () => {
+  const client = tlsOf(await makePair({ ca, onlyUsage: "clientAuth" }), ca);
+  await expect(faultOf(client, good)).rejects.toMatchObject({ code: "INVALID_PURPOSE" });
+  expect(ownTrustFault(client)).toContain("may not be used to listen, which needs the key usage serverAuth");
+});
+
+test("a reason does not contain the current time, so that logs can leave out its repeats", async () => {
+  const old = tlsOf(await makePair({ ca, notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") }), ca);
+  expect(await faultOf(good, old)).toBe(
+    "the certificate of CN=member has expired: it is valid from Jan  1 00:00:00 2020 GMT to Jan  2 00:00:00 2020 GMT",
+  );
 });

@@ -13,26 +13,43 @@ import type { TlsIdentity } from "./tls.ts";
 
 const LACKS_ROOT = "can't be checked, since the file of trusted CAs lacks the root above the signing CA";
 
+const NOT_FOR_CLIENTS = "may not be used to connect, which needs the key usage clientAuth";
+const NOT_FOR_SERVERS = "may not be used to listen, which needs the key usage serverAuth";
+
+/** The identifiers of extended key usages. */
+const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
+const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
+
 /** The OpenSSL codes with more specific reasons than an unknown CA. */
 const TRUST_REASONS: ReadonlyMap<string, string> = new Map([
-  ["CERT_HAS_EXPIRED", "has expired"],
-  ["CERT_NOT_YET_VALID", "is not valid yet"],
   ["CERT_REVOKED", "was revoked"],
-  ["INVALID_PURPOSE", "may not be used to connect, which needs the key usage clientAuth"],
+  ["INVALID_PURPOSE", NOT_FOR_CLIENTS],
   ["UNABLE_TO_GET_ISSUER_CERT", LACKS_ROOT],
 ]);
 
-/** Why the connecting side's certificate is not trusted; null if it is. */
+const DATE_REASONS: ReadonlyMap<string, string> = new Map([
+  ["CERT_HAS_EXPIRED", "has expired"],
+  ["CERT_NOT_YET_VALID", "is not valid yet"],
+]);
+
+/**
+ * Why the connecting side's certificate is not trusted; null if it is. The text does not contain the current time, since logs
+ * recognize repeats by it.
+ */
 export function trustFault(socket: TLSSocket): string | null {
   const certificate = socket.getPeerX509Certificate();
   if (certificate === undefined) return "a certificate is required, but there is none";
   if (socket.authorized) return null;
   // Declared as an error, but in fact OpenSSL's code.
   const code = String(socket.authorizationError);
-  const { validFrom, validTo } = certificate;
-  const times = `it is valid from ${validFrom} to ${validTo}, and now is ${new Date().toUTCString()}`;
-  const reason = TRUST_REASONS.get(code) ?? `is not signed by a trusted CA (${code})`;
-  return `the certificate of ${subjectOf(certificate)} ${reason}: ${times}`;
+  const reason = dateReason(certificate, code) ?? TRUST_REASONS.get(code) ?? `is not signed by a trusted CA (${code})`;
+  return `the certificate of ${subjectOf(certificate)} ${reason}`;
+}
+
+/** Null if the code is not about dates. */
+function dateReason({ validFrom, validTo }: X509Certificate, code: string): string | null {
+  const reason = DATE_REASONS.get(code);
+  return reason === undefined ? null : `${reason}: it is valid from ${validFrom} to ${validTo}`;
 }
 
 /**
@@ -86,11 +103,22 @@ export function ownTrustFault(tls: TlsIdentity): string | null {
   const [certificate, ...chain] = certificatesIn(tls.cert);
   if (certificate === undefined) return null;
   const trusted = certificatesIn(tls.ca ?? "");
-  if (tls.ca === null || leadsToRoot(trusted, certificate, chain)) return allowedNameFault(certificate, tls);
+  if (tls.ca === null || leadsToRoot(trusted, certificate, chain))
+    return usageFault(certificate, tls) ?? allowedNameFault(certificate, tls);
   const issuer = certificate.issuer.replaceAll("\n", ", ");
   const isSigned = [certificate, ...chain].some((one) => trusted.some((ca) => hasSigned(ca, one)));
   const reason = isSigned ? LACKS_ROOT : "is not signed by a CA that this member trusts";
   return `the certificate ${reason}: its issuer is ${issuer}`;
+}
+
+/** A member uses one certificate both to listen and to connect. */
+function usageFault(certificate: X509Certificate, { clientCertAuth }: TlsIdentity): string | null {
+  // These are the extended usages. A certificate without that extension has none listed, and may be used for anything.
+  const usages = certificate.keyUsage as readonly string[] | undefined;
+  if (usages === undefined) return null;
+  const start = `the certificate of ${subjectOf(certificate)}`;
+  if (!usages.includes(SERVER_AUTH)) return `${start} ${NOT_FOR_SERVERS}`;
+  return clientCertAuth && !usages.includes(CLIENT_AUTH) ? `${start} ${NOT_FOR_CLIENTS}` : null;
 }
 
 /**
