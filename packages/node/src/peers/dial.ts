@@ -162,5 +162,7 @@ function parse(url: string): URL {
 
 /** OpenSSL's message does not tell whose certificate has expired. */
 function inWords({ message }: Error): string {
-  return message === "certificate has expired" ? "the certificate there has expired: it needs a new one" : message;
+  return message === "certificate has expired"
+    ? "the certificate there, or a CA above it, has expired: it needs a new one"
+    : message;
 }

@@ -93,7 +93,7 @@ test("an expired certificate is named with its times, on both sides", async () =
   const old = tlsOf(await makePair({ ca, name: "old", notBefore, notAfter }), ca);
   const [a, b] = [await openMember("a", { tls: good }), await openMember("b", { tls: old })];
   acquaint(a, b);
-  await expectRefusal(a, b, "unreachable", "the certificate there has expired: it needs a new one", null);
+  await expectRefusal(a, b, "unreachable", "the certificate there, or a CA above it, has expired", null);
   const text = "the certificate of CN=old has expired: it is valid from Jan  1 00:00:00 2020 GMT to Jan  2";
   await expectRefusal(b, a, "notAllowed", text, text);
 });

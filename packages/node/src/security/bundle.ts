@@ -23,3 +23,11 @@ export function certificatesIn(pem: string): readonly X509Certificate[] {
 export function trustedOf(pem: string): string[] {
   return blocksOf(pem).filter((block) => block !== null);
 }
+
+export function hasSigned(ca: X509Certificate, certificate: X509Certificate): boolean {
+  return certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
+}
+
+export function subjectOf({ subject }: X509Certificate): string {
+  return subject.replaceAll("\n", ", ");
+}

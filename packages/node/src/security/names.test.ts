@@ -11,7 +11,9 @@ test("an expired intermediate CA admits no client, with or without its root", as
   const mid = await makeCa("Mid", { ca, notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") });
   const client = tlsOf(await makePair({ ca: mid }), ca);
   expect(await faultOf({ ...good, ca: mid.cert }, client)).toContain(LACKS_ROOT);
-  expect(await faultOf({ ...good, ca: `${mid.cert}\n${ca.cert}` }, client)).toContain("has expired");
+  expect(await faultOf({ ...good, ca: `${mid.cert}\n${ca.cert}` }, client)).toBe(
+    "the certificate of CN=member has valid dates, but a CA above it has expired",
+  );
 });
 
 test("an intermediate CA needs its root, and a member's check of its own certificate agrees", async () => {

@@ -8,7 +8,7 @@ import { X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { certificatesIn } from "./bundle.ts";
+import { certificatesIn, hasSigned, subjectOf } from "./bundle.ts";
 import type { TlsIdentity } from "./tls.ts";
 
 const LACKS_ROOT = "can't be checked, since the file of trusted CAs lacks the root above the signing CA";
@@ -46,10 +46,15 @@ export function trustFault(socket: TLSSocket): string | null {
   return `the certificate of ${subjectOf(certificate)} ${reason}`;
 }
 
-/** Null if the code is not about dates. */
+/** Null if the code is not about dates. It does not say which certificate of the chain is meant. */
 function dateReason({ validFrom, validTo }: X509Certificate, code: string): string | null {
   const reason = DATE_REASONS.get(code);
-  return reason === undefined ? null : `${reason}: it is valid from ${validFrom} to ${validTo}`;
+  if (reason === undefined) return null;
+  const now = new Date();
+  const isOwn = code === "CERT_HAS_EXPIRED" ? now >= new Date(validTo) : now < new Date(validFrom);
+  return isOwn
+    ? `${reason}: it is valid from ${validFrom} to ${validTo}`
+    : `has valid dates, but a CA above it ${reason}`;
 }
 
 /**
@@ -140,10 +145,6 @@ function leadsToRoot(
   return chain.some((ca) => isIssuer(ca) && leadsToRoot(trusted, ca, rest));
 }
 
-function hasSigned(ca: X509Certificate, certificate: X509Certificate): boolean {
-  return certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
-}
-
 function isRoot({ subject, issuer }: X509Certificate): boolean {
   return subject === issuer;
 }
@@ -159,8 +160,4 @@ export function hostOf(url: string): string {
 
 function namesOf(certificate: X509Certificate): string {
   return certificate.subjectAltName ?? subjectOf(certificate);
-}
-
-function subjectOf({ subject }: X509Certificate): string {
-  return subject.replaceAll("\n", ", ");
 }

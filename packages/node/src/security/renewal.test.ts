@@ -2,6 +2,7 @@ import { rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
 import { until } from "../peers/fixture.ts";
+import { firstToExpire } from "./expiry.ts";
 import { filesIn, folderWith, makeCa, makePair, tlsOf } from "./fixture.ts";
 import type { Pair } from "./fixture.ts";
 import { watchTls } from "./renewal.ts";
@@ -28,15 +29,20 @@ afterEach(() => {
   for (const folder of folders.splice(0)) rmSync(folder, { recursive: true });
 });
 
-async function watch(inUse = pair, urls?: readonly string[], more: Partial<TlsFiles> = {}): Promise<Watched> {
-  const folder = folderWith({ "cert.pem": inUse.cert, "key.pem": inUse.key, "ca.pem": ca.cert });
+async function watch(
+  inUse = pair,
+  urls?: readonly string[],
+  more: Partial<TlsFiles> = {},
+  trusted = ca,
+): Promise<Watched> {
+  const folder = folderWith({ "cert.pem": inUse.cert, "key.pem": inUse.key, "ca.pem": trusted.cert });
   folders.push(folder);
   const watched: Watched = { folder, renewed: [], infos: [], warnings: [] };
   const files = filesIn(folder, more);
   renewals.push(
     watchTls({
       files,
-      inUse: tlsOf(inUse, ca),
+      inUse: tlsOf(inUse, trusted),
       everyMs: 2,
       ...(urls === undefined ? {} : { urls: () => urls }),
       log: {
@@ -114,6 +120,28 @@ test("an expired certificate in use is reported once", async () => {
       message: "others refuse connections with the current certificate",
     },
   ]);
+});
+
+const PAST = { notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") };
+
+test.each(["cert.pem", "ca.pem"])("an expired CA in %s above the certificate in use is reported", async (file) => {
+  const isRoot = file === "ca.pem";
+  const root = await makeCa("Root", isRoot ? PAST : {});
+  const mid = await makeCa("Mid", { ca: root, ...(isRoot ? {} : PAST) });
+  const { cert, key } = await makePair({ ca: mid });
+  const { folder, warnings } = await watch({ cert: `${cert}\n${mid.cert}`, key }, undefined, {}, root);
+  await until(() => warnings.length > 0);
+  const name = `The CA CN=${isRoot ? "Root" : "Mid"} in ${folder}/${file}`;
+  const reason = `${name} has expired on Thu, 02 Jan 2020 00:00:00 GMT. Replace it, and the certificates that it has signed.`;
+  expect(warnings).toEqual([
+    { details: { reason }, message: "others refuse connections with the current certificate" },
+  ]);
+});
+
+test("an expired CA that has not signed the certificate is not the first to expire", async () => {
+  const other = await makeCa("Other", PAST);
+  const { certificate } = firstToExpire({ cert: pair.cert, ca: `${other.cert}\n${ca.cert}` });
+  expect(certificate.subject).toBe("CN=member");
 });
 
 test("a certificate for another host is reported at once, though open connections stay", async () => {

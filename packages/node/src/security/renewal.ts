@@ -4,6 +4,9 @@
  */
 
 import { X509Certificate } from "node:crypto";
+import { subjectOf } from "./bundle.ts";
+import { firstToExpire } from "./expiry.ts";
+import type { Expiry } from "./expiry.ts";
 import { ownHostFault, ownTrustFault } from "./names.ts";
 import { identityOf, readTls, TlsError } from "./tls.ts";
 import type { TlsFiles, TlsIdentity, TlsTexts } from "./tls.ts";
@@ -39,7 +42,7 @@ export function watchAllTls(
 export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewed }: RenewalOptions): Renewal {
   const { certFile } = files;
   let current = inUse;
-  let end = endOf(inUse);
+  let expiry = firstToExpire(inUse);
   /** The last reason logged for invalid files, so that each is logged only once. */
   let said: string | null = null;
   let hasExpired = false;
@@ -79,8 +82,9 @@ export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewe
       return;
     }
     for (const warning of warnings) log.warn({}, warning);
-    [end, said, hasExpired] = [endOf(current), null, false];
-    log.info({ certFile, validTo: end.toUTCString() }, "took a renewed certificate");
+    [expiry, said, hasExpired] = [firstToExpire(current), null, false];
+    const validTo = new Date(new X509Certificate(current.cert).validTo).toUTCString();
+    log.info({ certFile, validTo }, "took a renewed certificate");
     checkForMembers();
     onRenewed(current);
   };
@@ -94,10 +98,9 @@ export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewe
       if (!isStopped) complain(reason, reason);
     }
     if (isStopped) return;
-    if (!hasExpired && new Date() > end) {
+    if (!hasExpired && new Date() > expiry.end) {
       hasExpired = true;
-      const reason = `The certificate ${certFile} has expired on ${end.toUTCString()}. Replace it.`;
-      log.warn({ reason }, "others refuse connections with the current certificate");
+      log.warn({ reason: expiredReason(files, expiry) }, "others refuse connections with the current certificate");
     }
     timer = setTimeout(() => void look(), everyMs).unref();
   };
@@ -115,7 +118,9 @@ function keyOf({ cert, key, ca, crl }: Pick<TlsTexts, "cert" | "key" | "ca" | "c
   return [cert, key, ca, crl].join("\n");
 }
 
-/** When the certificate itself expires; those in its chain last longer. */
-function endOf({ cert }: TlsIdentity): Date {
-  return new Date(new X509Certificate(cert).validTo);
+function expiredReason({ certFile, trustedCaFile }: TlsFiles, { certificate, role, end }: Expiry): string {
+  const expired = `has expired on ${end.toUTCString()}. Replace it`;
+  if (role === "own") return `The certificate ${certFile} ${expired}.`;
+  const file = role === "chain" ? certFile : trustedCaFile;
+  return `The CA ${subjectOf(certificate)} in ${file} ${expired}, and the certificates that it has signed.`;
 }

@@ -81,10 +81,18 @@ test("errors about validity contain the dates", async () => {
   expect(await load(folder, { trustedCaFile: null }, new Date(notBefore.getTime() + HOUR_MS))).toEqual([]);
 });
 
+test("the error for an expired CA in the certificate's file names that CA", async () => {
+  const mid = await makeCa("Mid", { ca, notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") });
+  const { cert, key } = await makePair({ ca: mid });
+  await expect(load(setUp({ "cert.pem": `${cert}\n${mid.cert}`, "key.pem": key }))).rejects.toThrow(
+    /^The CA CN=Mid in .*cert\.pem has expired on Jan {2}2/,
+  );
+});
+
 test("one valid CA among expired ones is enough, with a warning for those", async () => {
   const old = await makePair({ notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") });
   expect(await load(setUp({ "ca.pem": `${old.cert}\n${ca.cert}` }))).toEqual([
-    expect.stringContaining("has expired on Jan"),
+    expect.stringMatching(/ca\.pem, CN=member, has expired on Jan/),
   ]);
   await expect(load(setUp({ "ca.pem": old.cert }))).rejects.toThrow(/The trusted CA .*ca\.pem has expired/);
 });

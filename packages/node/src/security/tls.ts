@@ -8,7 +8,7 @@ import type { KeyObject } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { createSecureContext } from "node:tls";
 import type { ConnectionOptions, TlsOptions as NodeTlsOptions } from "node:tls";
-import { blocksOf, trustedOf } from "./bundle.ts";
+import { blocksOf, subjectOf, trustedOf } from "./bundle.ts";
 
 export type TlsFiles = {
   readonly certFile: string;
@@ -88,7 +88,8 @@ export function identityOf(
   if (certificate === undefined) throw new TlsError(`${certFile} contains no certificate.`);
   for (const each of [certificate, ...chain]) {
     const fault = validityFault(each, now);
-    if (fault !== null) throw new TlsError(`The certificate ${certFile} ${fault}`);
+    const name = each === certificate ? "certificate" : `CA ${subjectOf(each)} in`;
+    if (fault !== null) throw new TlsError(`The ${name} ${certFile} ${fault}`);
   }
   if (!certificate.checkPrivateKey(privateKeyOf(keyFile, key))) {
     throw new TlsError(
@@ -121,12 +122,16 @@ export function identityOf(
 
 /** A bundle of CAs may contain expired ones if at least one is valid. */
 function checkTrustedCa(file: string, pem: string, now: Date, warn: (message: string) => void): void {
-  const faults = certificatesOf(file, pem).map((certificate) => validityFault(certificate, now));
+  const certificates = certificatesOf(file, pem);
+  const faults = certificates.map((certificate) => validityFault(certificate, now));
   const [first] = faults.filter((fault) => fault !== null);
   if (first !== undefined && faults.every((fault) => fault !== null)) {
     throw new TlsError(`The trusted CA ${file} ${first}`);
   }
-  for (const fault of faults) if (fault !== null) warn(`One of the trusted CAs in ${file} ${fault}`);
+  for (const certificate of certificates) {
+    const fault = validityFault(certificate, now);
+    if (fault !== null) warn(`One of the trusted CAs in ${file}, ${subjectOf(certificate)}, ${fault}`);
+  }
 }
 
 async function readPem(file: string, what: string): Promise<string> {
