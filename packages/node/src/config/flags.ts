@@ -2,7 +2,19 @@
 
 import { SESSION_BYTES_MAX, SESSIONS_MAX } from "../server/session-room.ts";
 import type { InitialMember, LogLevel } from "./options.ts";
-import { duration, flag, integer, members, metricsUrls, oneOf, optional, urls, word, words } from "./values.ts";
+import {
+  certifiedHost,
+  duration,
+  flag,
+  integer,
+  members,
+  metricsUrls,
+  oneOf,
+  optional,
+  urls,
+  word,
+  words,
+} from "./values.ts";
 import type { Value } from "./values.ts";
 
 export type FlagValues = {
@@ -313,7 +325,7 @@ export const FLAGS: { readonly [N in FlagName]: Flag<FlagValues[N]> } = {
     takes: "<name>",
     fallback: "",
     help: "host name that members' certificates must be valid for besides the member's host",
-    schema: optional,
+    schema: certifiedHost,
   },
   "insecure-plaintext": {
     group: "Security",

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { FLAGS } from "./flags.ts";
 import { duration } from "./values.ts";
 
 test("a time has units, and may be as long as the user likes", () => {
@@ -10,4 +11,10 @@ test.each(["500", "99ms", "0", "-5s", ""])("%j is refused as a time, with the ri
     .safeParse(text)
     .error?.issues.map(({ message }) => message);
   expect(messages).toEqual(["a time such as 5s or 10m, at least 100ms"]);
+});
+
+test("an allowed host name can't be an address with a zone", () => {
+  const { schema } = FLAGS["peer-cert-allowed-hostname"];
+  expect(["", "fe80::1", "peer.test"].map((text) => schema.parse(text))).toEqual([null, "fe80::1", "peer.test"]);
+  expect(schema.safeParse("fe80::1%lo").error?.message).toContain("an IP address without a zone");
 });

@@ -1,6 +1,7 @@
 /** The types of flag values. Each schema parses a text, and describes the expected form if that fails. */
 
 import * as z from "zod";
+import { canBeCertified } from "../security/names.ts";
 import type { InitialMember } from "./options.ts";
 import { readUrl } from "./urls.ts";
 
@@ -25,6 +26,13 @@ export const word: (what: string) => Value<string> = (what) =>
 
 /** A text that may be left out. */
 export const optional: Value<string | null> = value((text) => ({ value: text === "" ? null : text }));
+
+/** A host that a certificate can be valid for. It may be left out. */
+export const certifiedHost: Value<string | null> = value((text) =>
+  canBeCertified(text)
+    ? { value: text === "" ? null : text }
+    : { expected: "a host name, or an IP address without a zone (%), since certificates contain none" },
+);
 
 export const flag: Value<boolean> = value((text) => {
   if (/^(true|t|1)$/i.test(text)) return { value: true };

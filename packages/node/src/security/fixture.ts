@@ -25,6 +25,8 @@ export type Wishes = {
   readonly host?: string;
   /** In place of all these. */
   readonly onlyHost?: string;
+  /** Leaves out localhost. */
+  readonly hasOnlyAddress?: boolean;
   readonly onlyUsage?: "serverAuth" | "clientAuth";
 };
 
@@ -54,6 +56,7 @@ export async function makePair({
   notAfter,
   host,
   onlyHost,
+  hasOnlyAddress = false,
   onlyUsage,
 }: Wishes = {}): Promise<Pair> {
   const { cert, private: key } = await generate([{ name: "commonName", value: name }], {
@@ -71,7 +74,7 @@ export async function makePair({
         altNames:
           onlyHost === undefined
             ? [
-                { type: 2, value: "localhost" },
+                ...(hasOnlyAddress ? [] : [{ type: 2 as const, value: "localhost" }]),
                 { type: 7, ip: "127.0.0.1" },
                 ...(host === undefined ? [] : [{ type: 2 as const, value: host }]),
               ]

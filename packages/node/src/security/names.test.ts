@@ -49,3 +49,17 @@ test("a reason does not contain the current time, so that logs can leave out its
     "the certificate of CN=member has expired: it is valid from Jan  1 00:00:00 2020 GMT to Jan  2 00:00:00 2020 GMT",
   );
 });
+
+test.each([
+  ["the name itself", { host: "peer.x.test" }, true],
+  ["a wildcard", { host: "*.x.test" }, true],
+  ["a partial wildcard", { host: "p*.x.test" }, false],
+  ["only a common name", { name: "peer.x.test", hasOnlyAddress: true }, false],
+])("whether %s counts for an allowed host name is as in etcd", async (_, wishes, isAccepted) => {
+  const fault = ownTrustFault(tlsOf(await makePair({ ca, ...wishes }), ca, { allowedHostname: "peer.x.test" }));
+  expect(fault).toEqual(isAccepted ? null : expect.stringContaining("needs DNS:peer.x.test in its subjectAltName"));
+});
+
+test.each(["fe80::1%lo", "a\0b"])("no certificate is valid for %j, which OpenSSL can't read", (allowedHostname) => {
+  expect(ownTrustFault({ ...good, allowedHostname })).toContain("is not valid for the allowed host name");
+});

@@ -5,6 +5,7 @@
  */
 
 import { X509Certificate } from "node:crypto";
+import type { X509CheckOptions } from "node:crypto";
 import { isIP } from "node:net";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
@@ -15,6 +16,9 @@ const LACKS_ROOT = "can't be checked, since the file of trusted CAs lacks the ro
 
 const NOT_FOR_CLIENTS = "may not be used to connect, which needs the key usage clientAuth";
 const NOT_FOR_SERVERS = "may not be used to listen, which needs the key usage serverAuth";
+
+/** Only alternative names count, and a wildcard must be a whole label. */
+const AS_IN_ETCD: X509CheckOptions = { subject: "never", partialWildcards: false };
 
 /** The identifiers of extended key usages. */
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
@@ -73,8 +77,10 @@ function allowedNameFault(certificate: X509Certificate, tls: TlsIdentity): strin
   if (tls.allowedCommonName !== null && certificate.toLegacyObject().subject.CN !== tls.allowedCommonName) {
     return `the certificate does not have the allowed common name: ${subjectOf(certificate)}`;
   }
-  if (tls.allowedHostname !== null && !isFor(certificate, tls.allowedHostname)) {
-    return `the certificate is not valid for the allowed host name: ${namesOf(certificate)}`;
+  const host = tls.allowedHostname;
+  if (host !== null && !isFor(certificate, host, AS_IN_ETCD)) {
+    const remedy = `It needs ${isIP(host) === 0 ? "DNS" : "IP"}:${host} in its subjectAltName; a common name or a partial wildcard does not count`;
+    return `the certificate is not valid for the allowed host name: ${namesOf(certificate)}. ${remedy}`;
   }
   return null;
 }
@@ -149,8 +155,15 @@ function isRoot({ subject, issuer }: X509Certificate): boolean {
   return subject === issuer;
 }
 
-function isFor(certificate: X509Certificate, host: string): boolean {
-  return (isIP(host) === 0 ? certificate.checkHost(host) : certificate.checkIP(host)) !== undefined;
+/** By default, names count as they do when TLS connects to `host`. */
+function isFor(certificate: X509Certificate, host: string, rules: X509CheckOptions = {}): boolean {
+  if (!canBeCertified(host)) return false;
+  return (isIP(host) === 0 ? certificate.checkHost(host, rules) : certificate.checkIP(host)) !== undefined;
+}
+
+/** False for an IPv6 address with a zone, and for a name with a null character. OpenSSL fails on these. */
+export function canBeCertified(host: string): boolean {
+  return !host.includes(isIP(host) === 0 ? "\0" : "%");
 }
 
 /** An IPv6 address has brackets only within a URL. */
