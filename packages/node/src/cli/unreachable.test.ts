@@ -89,3 +89,19 @@ test("no reason is given for a member that accepts connections, but does not ans
   expect(connected.length).toBeGreaterThan(0);
   for (const socket of connected) socket.destroy();
 });
+
+test("the advice for an untrusted certificate fits the fault", async () => {
+  const adviceFor = async (pair: Pair, trusted: Pair): Promise<string | null> => {
+    const server = createTlsServer({ ...pair, ALPNProtocols: ["h2"] }, (socket) =>
+      socket.on("error", () => {}).write(SETTINGS),
+    );
+    return await reasonOf(await listen(server), trusting(trusted.cert), 60_000);
+  };
+  const during = (year: number): Promise<Pair> =>
+    makePair({ ca, notBefore: new Date(`${year}-01-01`), notAfter: new Date(`${year}-01-02`) });
+  const mid = await makeCa("Mid", { ca });
+  expect(await adviceFor(await makePair({ ca: mid }), mid)).toContain("Add the root CA");
+  expect(await adviceFor(await during(2020), ca)).toContain("or a CA above it has expired");
+  expect(await adviceFor(await during(2999), ca)).toContain("or a CA above it is not valid yet");
+  expect(await adviceFor(await makePair({ ca, onlyHost: "other.test" }), ca)).toContain("It is for another host");
+});

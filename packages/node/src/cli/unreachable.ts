@@ -30,6 +30,17 @@ const ENDED = "ENDED";
 const OTHER = "OTHER";
 const OTHER_PORT = "it does not answer clients there, perhaps since that is its port for other members";
 
+const GIVE_CA = "Give the certificate of the CA that has signed it as --cacert";
+
+/** The error codes for a server's certificate that the signing CA alone does not cure. */
+const REMEDIES: ReadonlyMap<string, string> = new Map([
+  ["UNABLE_TO_GET_ISSUER_CERT", "Add the root CA above the signing CA to the file of --cacert"],
+  ["CERT_HAS_EXPIRED", "It or a CA above it has expired: renew that one, or correct this machine's clock"],
+  ["CERT_NOT_YET_VALID", "It or a CA above it is not valid yet: wait, or correct this machine's clock"],
+  ["INVALID_PURPOSE", "Give the member one with the key usage serverAuth"],
+  ["ERR_TLS_CERT_ALTNAME_INVALID", "It is for another host: use a name or address from it in --endpoints"],
+]);
+
 /** What a client of HTTP/2 sends first: the preface, and settings without a value. */
 const GREETING = Buffer.concat([
   Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"),
@@ -66,7 +77,7 @@ export async function reasonOf(
   if (failure === null || failure === TIMEOUT) return null;
   if (wantsCertificate(failure))
     return "it asks clients for a certificate that it trusts. Give one by --cert and --key";
-  return `its certificate is not trusted (${failure}). Give the certificate of the CA that has signed it as --cacert`;
+  return `its certificate is not trusted (${failure}). ${REMEDIES.get(failure) ?? GIVE_CA}`;
 }
 
 /** The error code with which a connection ends, or null if it succeeds. */
