@@ -6,6 +6,7 @@ import type { ChannelCredentials, MethodDefinition, ServiceError } from "@grpc/g
 import type { z } from "zod";
 import { loadDefinition } from "../api/definition.ts";
 import { EXIT, UserError } from "../exit.ts";
+import { TIMER_MS_MAX } from "../shell/clock.ts";
 import { nextCommand } from "./next-command.ts";
 import { reasonOf } from "./unreachable.ts";
 import type { Credentials } from "./unreachable.ts";
@@ -92,7 +93,7 @@ export class MemberClient {
   /** @throws UnreachableError (by rejection) if there is no connection in time */
   async connect(): Promise<void> {
     await new Promise<void>((resolve, reject) => {
-      this.#client.waitForReady(Date.now() + this.#connection.dialMs, (error) => {
+      this.#client.waitForReady(deadlineIn(this.#connection.dialMs), (error) => {
         if (error === undefined) resolve();
         else void this.#unreachable().then(reject);
       });
@@ -110,7 +111,7 @@ export class MemberClient {
         responseDeserialize,
         request,
         new Metadata(),
-        { deadline: Date.now() + this.#connection.commandMs },
+        { deadline: deadlineIn(this.#connection.commandMs) },
         (error, value) => {
           if (error === null) resolve(value);
           else reject(this.#errorOf(error));
@@ -136,13 +137,14 @@ export class MemberClient {
     );
     const { commandMs } = this.#connection;
     const limit = (ms: number): NodeJS.Timeout => {
-      let left = WAIT_INTERVALS;
+      const intervalMs = Math.min(ms / WAIT_INTERVALS, TIMER_MS_MAX);
+      let left = Math.max(WAIT_INTERVALS, Math.ceil(ms / TIMER_MS_MAX));
       return setInterval(() => {
         left -= 1;
         if (left !== 0) return;
         const text = `${this.endpoint} has sent nothing for ${ms} ms. Name another member with --endpoints, or raise --command-timeout.`;
         stream.destroy(new ElsewhereError(EXIT.unavailable, text));
-      }, ms / WAIT_INTERVALS);
+      }, intervalMs);
     };
     let timer = limit(commandMs + FIRST_PIECE_MS);
     try {
@@ -228,6 +230,11 @@ export async function withMember<T>(
   } finally {
     member.close();
   }
+}
+
+/** gRPC can't wait longer than one of Node's timers, except without a limit. */
+function deadlineIn(ms: number): number {
+  return ms > TIMER_MS_MAX ? Infinity : Date.now() + ms;
 }
 
 const definition = loadDefinition();

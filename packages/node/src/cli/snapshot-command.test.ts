@@ -112,3 +112,22 @@ test("the first piece may take 10 s longer", async () => {
   vi.advanceTimersByTime(15_000);
   await expect(first).rejects.toThrow("has sent nothing for 15000 ms");
 });
+
+test.each([2 ** 31, 9_999 * 3_600_000, 1e30])(
+  "timeouts of %d ms, too long for Node's timers, don't end early",
+  async (ms) => {
+    const warned = vi.spyOn(process, "emitWarning");
+    onTestFinished(() => warned.mockRestore());
+    const { connection, call } = await stalling(ms);
+    const client = clientOf({ ...connection, dialMs: ms });
+    const pieces = client.stream(snapshot());
+    await pieces.next();
+    const next = pieces.next();
+    (await call).write(PIECE);
+    expect((await next).done).toBe(false);
+    await pieces.return(undefined);
+    // This member has no other method, and says so.
+    await expect(client.call({ ...snapshot(), method: "Status" })).rejects.toThrow("does not implement");
+    expect(warned).not.toHaveBeenCalled();
+  },
+);
