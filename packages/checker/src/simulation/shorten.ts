@@ -13,10 +13,11 @@ import type { Fault } from "./runs.ts";
 const TRIES_MAX = 3_000;
 
 /**
- * A path to the same fault from which no single step can be left out, unless there were too many to try. Zeller and Hildebrandt,
- * "Simplifying and Isolating Failure-Inducing Input" (2002): leave out halves, then quarters, and so on.
+ * Tries shorter paths to the same fault, and yields the shortest one so far after each try. No single step can be left out of the
+ * last one, unless there were too many to try. Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input" (2002):
+ * leave out halves, then quarters, and so on.
  */
-export function shortened(system: System, path: readonly Move[], fault: Fault): readonly Move[] {
+export function* shorterPaths(system: System, path: readonly Move[], fault: Fault): Generator<readonly Move[], void> {
   const goal = goalOf(fault);
   let best = path;
   let tries = 0;
@@ -26,15 +27,15 @@ export function shortened(system: System, path: readonly Move[], fault: Fault): 
       const found = followed(system, [...best.slice(0, at), ...best.slice(at + size)], goal);
       if (found === null || found.length >= best.length) {
         at += size;
-        continue;
+      } else {
+        best = found;
+        isShorter = true;
       }
-      best = found;
-      isShorter = true;
+      yield best;
     }
     // One step less may make another one superfluous.
     if (!isShorter || size > 1) size >>= 1;
   }
-  return best;
 }
 
 /** As `follow`. A path that ends in another error does not lead to the goal. */

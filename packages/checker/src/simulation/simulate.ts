@@ -15,6 +15,7 @@ import type { PropertyId } from "../properties.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 import { open, SubjectError } from "../run.ts";
 import { replay } from "../trace/replay.ts";
+import type { ReplayResult } from "../trace/replay.ts";
 import { successorsOf } from "../trace/trace.ts";
 import type { Trace } from "../trace/trace.ts";
 import { lastCall } from "../values/purity.ts";
@@ -22,7 +23,7 @@ import { traceOfPath } from "./path.ts";
 import type { Move } from "./path.ts";
 import { Runs } from "./runs.ts";
 import type { Fault } from "./runs.ts";
-import { shortened } from "./shorten.ts";
+import { shorterPaths } from "./shorten.ts";
 
 export interface SimulationLimits {
   /** The seed of the first run; each further run has the next number. Defaults to 0. */
@@ -62,9 +63,26 @@ export interface SimulationResult extends SimulationProgress {
 const STEPS_MAX = 500;
 /** The event loop runs after so many milliseconds. */
 const TURN_MILLISECONDS = 50;
+/** The time to shorten a trace, if the time limit leaves less. */
+const SHORTENING_MILLISECONDS_MIN = 30_000;
+
+/** Runs `work`, and stops it if a function of the spec does not return. Returns the message for that, otherwise null. */
+export type Watchdog = (work: () => void) => string | null;
 
 /** Makes random runs until a property breaks or a limit is reached. @throws SubjectError if the subject can't be explored */
-export async function simulate(
+export function simulate(
+  subject: Cluster | Model,
+  limits: SimulationLimits,
+  onProgress: (progress: SimulationProgress) => void = () => {},
+  signal?: AbortSignal,
+): Promise<SimulationResult> {
+  const blame = (): string => `${lastCall.name} has not returned for ${CALL_MILLISECONDS_MAX / 1000} s`;
+  return simulateWith((work) => latenessOf(CALL_MILLISECONDS_MAX, work, blame), subject, limits, onProgress, signal);
+}
+
+/** As `simulate`. All calls of the spec's functions are made under `watchdog`, except those that have returned before. */
+export async function simulateWith(
+  watchdog: Watchdog,
   subject: Cluster | Model,
   limits: SimulationLimits,
   onProgress: (progress: SimulationProgress) => void = () => {},
@@ -91,39 +109,72 @@ export async function simulate(
       if (runs.count > before) coverage.note(seed + before);
     }
   };
+  let late: string | null = null;
   // However little time there is, the first run takes a step if it has one.
   const hasTime = (): boolean => runs.steps + runs.count === 0 || performance.now() < started + millisecondsMax;
-  while (!isOver() && hasTime() && signal?.aborted !== true && !isHeapFull()) {
-    const blame = (): string => `${lastCall.name} has not returned for ${CALL_MILLISECONDS_MAX / 1000} s`;
-    const late = latenessOf(CALL_MILLISECONDS_MAX, work, blame);
-    if (late !== null) runs.fault = { type: "failed", error: new Error(late) };
+  while (late === null && !isOver() && hasTime() && signal?.aborted !== true && !isHeapFull()) {
+    late = watchdog(work);
     onProgress(progress());
     await yieldToEvents();
   }
   // Few runs may all have begun in excluded states by chance.
-  if (!runs.hasEntered && runs.fault === null && runs.count > 0 && !canBegin(system)) {
-    throw new SubjectError("its constraint excludes every initial state, so no property would be checked", false);
+  if (late === null && !runs.hasEntered && runs.fault === null && runs.count > 0) {
+    runs.path = [];
+    late = watchdog(() => assertCanBegin(system));
   }
+  if (late !== null) runs.fault = { type: "failed", error: new Error(late) };
   const misspelt = runs.fault === null ? strayTimeout(system.timers()) : null;
   if (misspelt !== null) throw new SubjectError(misspelt, true);
   coverage.note(runs.seed);
   const { fault, path } = runs;
-  const trace = fault === null ? null : traceOfPath(system, shortened(system, path, fault));
+  // A fault that is found just before the time limit is shortened too.
+  const end = Math.max(started + millisecondsMax, performance.now() + SHORTENING_MILLISECONDS_MIN);
+  const mayGoOn = (): boolean => signal?.aborted !== true && performance.now() < end;
+  // Each try to reach an endless call again would take the watchdog's whole time.
+  const isToShorten = fault !== null && late === null;
+  const shortest = isToShorten ? await shortestOf(shorterPaths(system, path, fault), watchdog, mayGoOn) : null;
+  const trace = fault === null ? null : traceOfPath(system, shortest ?? path);
   return {
     ...progress(),
-    properties: propertiesOf(system, runs.reached, fault, trace),
+    properties: propertiesOf(system, runs.reached, fault, trace, watchdog),
     failure: fault?.type === "failed" ? { error: fault.error, trace: trace ?? [] } : null,
     found: fault === null ? null : { seed: runs.seed, steps: path.length - 1 },
     coverage: coverage.entries,
   };
 }
 
-/** Whether the constraint lets any initial state be explored. */
-function canBegin(system: System): boolean {
-  return successorsOf(system, true).some(({ words, at, length }) => {
+/** @throws SubjectError if the constraint lets no initial state be explored */
+function assertCanBegin(system: System): void {
+  const canBegin = successorsOf(system, true).some(({ words, at, length }) => {
     Object.assign(system.to, { words, at, length });
     return system.constraint?.test() !== false;
   });
+  if (canBegin) return;
+  throw new SubjectError("its constraint excludes every initial state, so no property would be checked", false);
+}
+
+/**
+ * The last of the paths that is reached in time; null if there is none. A try visits states that the run did not, so it may meet an
+ * endless call: that ends the tries.
+ */
+async function shortestOf(
+  paths: Generator<readonly Move[], void>,
+  watchdog: Watchdog,
+  mayGoOn: () => boolean,
+): Promise<readonly Move[] | null> {
+  let shortest: readonly Move[] | null = null;
+  let isDone = false;
+  const work = (): void => {
+    const end = performance.now() + TURN_MILLISECONDS;
+    do {
+      const next = paths.next();
+      if (next.done === true) isDone = true;
+      else shortest = next.value;
+    } while (!isDone && performance.now() < end);
+  };
+  const hasMore = (): boolean => !isDone && mayGoOn();
+  while (hasMore() && watchdog(work) === null) await yieldToEvents();
+  return shortest;
 }
 
 function propertiesOf(
@@ -131,6 +182,7 @@ function propertiesOf(
   reached: ReadonlyMap<string, readonly Move[]>,
   fault: Fault | null,
   trace: Trace | null,
+  watchdog: Watchdog,
 ): readonly PropertyResult[] {
   const claims: readonly PropertyId[] = [
     ...system.always.map(({ name }) => ({ name, kind: "always" as const })),
@@ -148,8 +200,10 @@ function propertiesOf(
       const isBroken = broken !== null && keyOf(claim) === keyOf(broken);
       const result = { ...claim, verdict: isBroken ? "violated" : "unknown", trace: isBroken ? trace : null } as const;
       if (!isBroken || claim.kind !== "refines" || trace === null) return result;
-      const again = replay(system, trace, { property: claim.name, kind: claim.kind });
-      return again.verdict === "violated" && again.misfit !== undefined ? { ...result, misfit: again.misfit } : result;
+      const replays: ReplayResult[] = [];
+      watchdog(() => replays.push(replay(system, trace, { property: claim.name, kind: claim.kind })));
+      const [again] = replays;
+      return again?.verdict === "violated" && again.misfit !== undefined ? { ...result, misfit: again.misfit } : result;
     }),
     ...system.sometimes.map(({ name }): PropertyResult => {
       const path = reached.get(name);
