@@ -273,3 +273,45 @@ describe("a leader whose followers count as silent, since it has just checked it
     expect([0, ELECTION_MS / 10, ELECTION_MS / 10].map(changesAfter)).toEqual([0, 0, 1]);
   });
 });
+
+describe("a removed leader that can't leave the configuration, since a new voter does not answer", () => {
+  /** The transfers that it requests after `removed` have left the list. */
+  async function transfers(removed: readonly string[], areActive = true): Promise<readonly string[]> {
+    const rig = Object.assign(new Rig([...founders, member(D)]).list(...founders, member(D)), { areActive });
+    for (const id of removed) rig.apply({ type: "memberRemove", id });
+    await rig.turn();
+    for (const ms of [0, ELECTION_MS / 5]) {
+      rig.clock.advance(ms);
+      rig.membership.onRefused({ type: "membership", learnersFirst: true });
+    }
+    const done = await rig.turn();
+    // The quorum still needs it, also as a follower.
+    await rig.turn({ leader: nodeId(B) });
+    expect(rig.failures).toEqual([]);
+    return done.filter((one) => one.startsWith("transfer"));
+  }
+
+  test("hands over to a listed voter, and stays", async () => {
+    expect(await transfers([A])).toEqual([`transfer to ${C}`]);
+    expect(await transfers([A, C])).toEqual([`transfer to ${B}`]);
+  });
+
+  test("does not hand over to a removed or silent one", async () => {
+    expect(await transfers([A, B, C])).toEqual([]);
+    expect(await transfers([A], false)).toEqual([]);
+  });
+
+  test("is the only leader that hands over", async () => {
+    expect(await transfers([C])).toEqual([]);
+  });
+});
+
+test.each([
+  [[C], B],
+  [[B, C], C],
+])("a retiring leader prefers a listed voter: without %j it chooses %s", async (removed, next) => {
+  const rig = new Rig(founders).list(...founders);
+  for (const id of removed) rig.apply({ type: "memberRemove", id });
+  void rig.membership.retire();
+  expect(await rig.turn()).toContain(`transfer to ${next}`);
+});

@@ -7,7 +7,7 @@ import { nodeId } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { memberIdOf } from "../config/ids.ts";
 import type { PeerStatus } from "../peers/index.ts";
-import type { ProtocolView, Refusal } from "../protocols/index.ts";
+import type { Follower, ProtocolView, Refusal } from "../protocols/index.ts";
 import { isRemoved, membersOf } from "../store/index.ts";
 import type { Member, MemberId, StoreCommand, StoreResult } from "../store/types.ts";
 import { AddressBook } from "./address-book.ts";
@@ -108,25 +108,26 @@ export class Membership {
     return this.#options.peers.status().some(({ peer, isConnected }) => peer === id && isConnected);
   }
 
-  /** Transfers leadership to the active follower with the longest log, if there is one. */
+  /** Transfers leadership to the active voter with the longest log, if there is one, and preferably to one that is still listed. */
   async retire(): Promise<void> {
     const replication = this.#options.replication();
-    const { view } = replication;
-    if (view.leader !== this.#self) return;
-    const all = (replication.followers() ?? []).filter(({ node }) => view.voters.includes(node));
+    if (replication.view.leader !== this.#self) return;
+    const all = this.#otherVoters();
     const active = all.filter(({ isActive }) => isActive);
     // See `SECOND_LOOK`.
     const voters = active.length > 0 ? active : all.filter(({ node }) => this.#isConnected(node));
-    const next = voters.reduce<(typeof voters)[number] | null>(
-      (a, b) => (a === null || b.match > a.match ? b : a),
-      null,
-    );
+    const next = longestLog(voters.filter(({ node }) => !this.#isRemoved(node))) ?? longestLog(voters);
     if (next === null || !replication.transferLeadership(next.node)) return;
     try {
       await this.#until(({ leader }) => leader !== this.#self && leader !== null, true, this.#options.electionMs);
     } catch (error) {
       this.#options.events.onSetback("Leadership was not handed over before stopping; the others will elect.", error);
     }
+  }
+
+  #otherVoters(): readonly Follower[] {
+    const replication = this.#options.replication();
+    return (replication.followers() ?? []).filter(({ node }) => replication.view.voters.includes(node));
   }
 
   onRefused(refusal: Refusal): void {
@@ -208,9 +209,9 @@ export class Membership {
     return membersOf(this.#options.replication().store);
   }
 
-  /** Whether the list shows that this member was removed. That of a joining one may be from before its addition. */
-  #isRemoved(): boolean {
-    return isRemoved(this.#options.replication().store, this.#self);
+  /** Whether the list shows that a member was removed. That of a joining one may be from before its addition. */
+  #isRemoved(id: MemberId = this.#self): boolean {
+    return isRemoved(this.#options.replication().store, id);
   }
 
   /** The current list, and not the possibly outdated one of this member. */
@@ -283,6 +284,16 @@ export class Membership {
     const { view, committedMembers } = replication;
     const next = learningFirst(nodeId(this.#self), view, replication.followers() ?? [], committedMembers);
     if (next !== null) replication.changeMembership(next.voters, next.learners);
+    if (this.#isRemoved()) this.#handOver();
+  }
+
+  /**
+   * New members refuse a leader that is not in the list, so they would never catch up. Only a listed voter takes over: removed ones
+   * would pass leadership back and forth. This member stays a voter.
+   */
+  #handOver(): void {
+    const next = longestLog(this.#otherVoters().filter(({ node, isActive }) => isActive && !this.#isRemoved(node)));
+    if (next !== null) this.#options.replication().transferLeadership(next.node);
   }
 
   /** Proposes a command of this member itself, one at a time. If it fails, a later turn repeats it. */
@@ -312,4 +323,8 @@ export class Membership {
     if (view.leader === this.#self || takesPart(this.#self, view) || !view.isSettled) return;
     this.#leave(new RemovedError(this.#self));
   }
+}
+
+function longestLog(followers: readonly Follower[]): Follower | null {
+  return followers.reduce<Follower | null>((a, b) => (a === null || b.match > a.match ? b : a), null);
 }
