@@ -1,5 +1,6 @@
 /**
  * Merges the recordings of all nodes into one run: each node's records stay in order, and a message arrives only after it has left.
+ * A message that is missing in an incomplete recording has left in a gap of it, so it arrives only after the sender has reached one.
  * If there is no such order, the recordings are wrong.
  */
 
@@ -45,6 +46,8 @@ export class Merge {
   /** The node whose next message may be missing in its sender's recording, since that is incomplete. */
   #excused: NodeRun | null = null;
   readonly #torn: ReadonlySet<NodeId>;
+  /** The nodes that also had a life without a recording, at an unknown time. */
+  readonly #withLostLife: ReadonlySet<NodeId>;
   readonly #isWhole: boolean;
   /** Whether some message came from another node, and whether one of these is in its sender's recording. */
   #hasReceived = false;
@@ -57,6 +60,7 @@ export class Merge {
     const living = new Set(files.filter(hasLife).map(({ node }) => node));
     this.#byName = new Map(this.nodes.filter(({ node }) => living.has(node)).map((run) => [run.node, run]));
     this.#torn = new Set(files.filter(isTorn).map(({ node }) => node));
+    this.#withLostLife = new Set(files.filter(({ hasLostLife }) => hasLostLife).map(({ node }) => node));
     this.#isWhole = this.#torn.size === 0 && files.every(beginsNew);
   }
 
@@ -125,11 +129,28 @@ export class Merge {
       this.#hasMatched ||= isFromOther;
       return false;
     }
-    const isExcused = this.#excused === run;
-    if (!isExcused && (this.#everSent === null || this.#has(this.#everSent, from, run.node, digest))) return true;
+    if (this.#excused !== run && !this.#isMissing(run)) return true;
+    const gap = this.#gapOf(from);
+    if (gap === null && this.#torn.has(from)) return true;
+    if (gap === null) throw notSent(run, false);
     this.#excused = null;
-    this.#excuse(run, from, message);
+    this.notes[gap] += 1;
     return false;
+  }
+
+  /** Whether the message that a node waits for is known to be nowhere in its sender's recording. */
+  #isMissing({ node, receives }: NodeRun): boolean {
+    if (this.#everSent === null || receives === null) return false;
+    return !this.#has(this.#everSent, receives.from, node, this.#digester.digest(receives.message));
+  }
+
+  /** The note for a message that the node may have sent by now without a record; null if it has reached no gap in its recording. */
+  #gapOf(node: NodeId): "sentBefore" | "sentAfterTear" | null {
+    const run = this.#byName.get(node);
+    if (run === undefined) return null;
+    if (run.notes.isPartial) return "sentBefore";
+    const hasReached = run.notes.torn > 0 || run.isDone || this.#withLostLife.has(node);
+    return this.#torn.has(node) && hasReached ? "sentAfterTear" : null;
   }
 
   /** Called when no node can continue. Some of the messages that they wait for are in no recording, or they wait for each other. */
@@ -141,8 +162,11 @@ export class Merge {
     const waiting = this.nodes.filter(({ isDone }) => !isDone);
     const [first] = waiting;
     if (first === undefined) return;
-    this.#excused = this.#excusable(waiting);
+    // The message is in its sender's recording, but only later. An equal one may have left in a gap before.
+    this.#excused = waiting.find(({ receives }) => receives !== null && this.#gapOf(receives.from) !== null) ?? null;
     if (this.#excused !== null) return;
+    const early = this.#circleFrom(first).find((run) => this.#isMissing(run));
+    if (early !== undefined) throw notSent(early, true);
     const circle = waiting.map(
       (run) => `${run.node} for ${typeOf(run.receives?.message)} from ${run.receives?.from ?? ""}`,
     );
@@ -154,29 +178,15 @@ export class Merge {
     );
   }
 
-  /**
-   * Chooses among nodes that wait for each other one whose message may be missing in an incomplete recording: an equal message was
-   * sent in the gap, and another one later. Prefers nodes whose sender's recording already had its gap.
-   */
-  #excusable(waiting: readonly NodeRun[]): NodeRun | null {
-    const senders = waiting.map((run) => ({ run, sender: this.#byName.get(run.receives?.from ?? run.node) }));
-    const afterGap = senders.find(({ sender }) => sender?.notes.isPartial === true || (sender?.notes.torn ?? 0) > 0);
-    const beforeGap = senders.find(({ sender }) => sender !== undefined && this.#torn.has(sender.node));
-    return (afterGap ?? beforeGap)?.run ?? null;
-  }
-
-  /** Accepts a message that is in no recording if its sender's recording is incomplete; otherwise it is an error. */
-  #excuse(run: NodeRun, from: NodeId, message: Plain): void {
-    if (this.#byName.get(from)?.notes.isPartial === true) this.notes.sentBefore += 1;
-    else if (this.#torn.has(from)) this.notes.sentAfterTear += 1;
-    else {
-      throw new Deviation(
-        "network",
-        "notSent",
-        run.place,
-        `it received ${typeOf(message)} from ${from}, which never sent it, unless ${from} also ran without --record or one of its files is missing`,
-      );
+  /** The nodes that wait for each other, and so keep `first` waiting. Those that merely wait for them are not at fault. */
+  #circleFrom(first: NodeRun): readonly NodeRun[] {
+    const chain: NodeRun[] = [];
+    let run = first;
+    while (!chain.includes(run)) {
+      chain.push(run);
+      run = this.#byName.get(run.receives?.from ?? run.node) ?? run;
     }
+    return chain.slice(chain.indexOf(run));
   }
 
   /** All messages that leave, from a pass through all recordings. */
@@ -197,6 +207,20 @@ export class Merge {
     this.#hasher.hash([from, to, digest]);
     return set.has(this.#hasher.lo, this.#hasher.hi);
   }
+}
+
+/** The error for a node's next record. @param isTornLater whether the sender's recording has a gap, which comes too late */
+function notSent({ place, receives }: NodeRun, isTornLater: boolean): Deviation {
+  const from = receives?.from ?? "";
+  const tear = isTornLater
+    ? `; the recording of ${from} ends early, but only after events that depend on this one`
+    : "";
+  return new Deviation(
+    "network",
+    "notSent",
+    place,
+    `it received ${typeOf(receives?.message)} from ${from}, which never sent it, unless ${from} also ran without --record or one of its files is missing${tear}`,
+  );
 }
 
 /** The hash in recordings: the first 96 bits of SHA-256, in base64url. */
