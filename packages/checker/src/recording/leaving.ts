@@ -35,6 +35,8 @@ export class Leaving {
   readonly #waiting = new Map<number, Taken>();
   #latest: number;
   #flushedVersion: number;
+  /** The last version of which the protocol was told that it is on disk, and the latest step before that. */
+  #told = { version: -1, n: -1 };
   /** The last effect that left, among those that wait for the disk and those that don't: step and number. */
   readonly #last = { now: [-1, -1], send: [-1, -1], output: [-1, -1], waiting: [-1, -1] };
   /** The number of effects whose steps are not in the recording. */
@@ -92,22 +94,19 @@ export class Leaving {
   }
 
   /**
-   * Checks that all effects that waited for that version have left, since the protocol is about to be told that it is on disk.
+   * Checks that all sends that waited for that version have left, since the protocol is about to be told that it is on disk. A
+   * state machine may drop an output without a record, so outputs are checked when they leave.
    *
    * @throws Deviation if one has not left
    */
   demandLeft(version: number, place: Place): void {
+    this.#told = { version, n: this.#latest };
     for (const step of this.#waiting.values()) {
       if (step.version > version) return;
       for (const at of step.unsent) {
         const effect = step.effects[at];
         if (effect?.type !== "send" || effect.after === "now") continue;
-        throw new Deviation(
-          "shell",
-          "persistedBeforeLeft",
-          place,
-          `the protocol was told of its disk before ${effectText(step.n, at, effect)} had left`,
-        );
+        throw toldTooEarly(effectText(step.n, at, effect), place);
       }
     }
   }
@@ -129,7 +128,7 @@ export class Leaving {
     if (effect.type === "send" && effect.after === "now") {
       this.#inOrder("now", step.n, at, place);
     } else {
-      this.#demandFlushed(step, effectText(step.n, at, effect), place);
+      this.#demandInTime(step, effectText(step.n, at, effect), place);
       this.#inOrder(effect.type, step.n, at, place);
       this.#inOrder("waiting", step.n, -1, place);
     }
@@ -146,13 +145,15 @@ export class Leaving {
     }
     if (step.said.has(`output ${at}`)) throw new Deviation("shell", "leftTwice", place, `${what} left a second time`);
     step.said.add(`output ${at}`);
-    this.#demandFlushed(step, what, place);
+    this.#demandInTime(step, what, place);
     this.#inOrder("output", step.n, at, place);
     this.#inOrder("waiting", step.n, -1, place);
     return { version: step.version, effect: null };
   }
 
-  #demandFlushed({ n, version }: Taken, what: string, place: Place): void {
+  /** An effect that waits for the disk leaves after the flush, and before the protocol is told of it. */
+  #demandInTime({ n, version }: Taken, what: string, place: Place): void {
+    if (n <= this.#told.n && version <= this.#told.version) throw toldTooEarly(what, place);
     if (version <= this.#flushedVersion) return;
     throw new Deviation(
       "shell",
@@ -178,6 +179,15 @@ export class Leaving {
       this.#steps.delete(n);
     }
   }
+}
+
+function toldTooEarly(what: string, place: Place): Deviation {
+  return new Deviation(
+    "shell",
+    "persistedBeforeLeft",
+    place,
+    `the protocol was told of its disk before ${what} had left`,
+  );
 }
 
 function isWaiting({ effects, unsent }: Taken): boolean {

@@ -167,3 +167,26 @@ describe("a message that is missing in a recording with a torn end", () => {
     expect(verdict).toBe("holds");
   });
 });
+
+describe.each([
+  ["an output", { type: "left", n: 1, effect: 0 }],
+  ["the replacement of an output", { type: "left", n: 1, output: 0 }],
+])("%s that waits for the disk", (_, left) => {
+  const write = { type: "request", request: { type: "write" } } as const;
+  const written = (): Life => new Life("a").step(write).step(write).add({ type: "flushed", n: 1 });
+  const told = (life: Life): Life => life.step({ type: "persisted", durable: 1 }, { type: "persisted", step: 1 });
+
+  test("leaves before the protocol is told of the disk; that of a later write leaves afterwards", async () => {
+    const life = told(written().add(left)).add({ type: "flushed", n: 2 });
+    expect((await check(life.add({ ...left, n: 2 }))).verdict).toBe("holds");
+  });
+
+  test("must not leave later", async () => {
+    const { deviation } = await check(told(written()).add(left).stops());
+    expect(deviation).toMatchObject({ kind: "shell", rule: "persistedBeforeLeft" });
+  });
+
+  test("need not leave, since a state machine may drop it", async () => {
+    expect((await check(told(written()).stops())).verdict).toBe("holds");
+  });
+});
