@@ -11,6 +11,7 @@ import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { checkRecordings } from "./check.ts";
 import type { RecordingResult } from "./check.ts";
 import { nodeFiles } from "./files.ts";
+import { recordingSpec } from "./recording-spec.ts";
 
 type Relay = Signature & {
   durable: number;
@@ -107,7 +108,7 @@ function check(...lives: readonly Life[]): Promise<RecordingResult> {
     writeFileSync(file, records.map((record) => `${JSON.stringify(record)}\n`).join(""));
     return file;
   });
-  const spec = { protocol: relay, nodeSteps: {}, monitors: () => ({}), complete: () => ({}) };
+  const spec = recordingSpec({ protocol: relay, nodeSteps: {}, monitors: () => ({}), complete: () => ({}) });
   return checkRecordings(nodeFiles(files), spec, () => {}, new AbortController().signal);
 }
 

@@ -1,6 +1,7 @@
 /** Checks combinations of flags: etcd's (embed/config.go, github etcd-io/etcd), and those for connections without TLS. */
 
-import type { FlagName, FlagValues } from "./flags.ts";
+import type { FlagValues } from "./flag-values.ts";
+import type { FlagName } from "./flags.ts";
 import type { NodeOptions } from "./options.ts";
 import type { Label } from "./resolve.ts";
 import { didYouMean } from "@quorate/core/words";

@@ -3,8 +3,9 @@
 import { ConfigError } from "./problems.ts";
 import { checkConsistency } from "./consistency.ts";
 import { readConfigFile } from "./file.ts";
+import type { FlagValues } from "./flag-values.ts";
 import { FLAG_NAMES, FLAGS, variableOf } from "./flags.ts";
-import type { FlagName, FlagValues } from "./flags.ts";
+import type { FlagName } from "./flags.ts";
 import type { Given } from "./given.ts";
 import type { NodeOptions } from "./options.ts";
 import { optionsOf } from "./resolve.ts";

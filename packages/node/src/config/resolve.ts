@@ -1,7 +1,8 @@
 /** Fills in defaults that depend on other flags, and builds a member's options. */
 
 import { join } from "node:path";
-import type { FlagName, FlagValues } from "./flags.ts";
+import type { FlagValues } from "./flag-values.ts";
+import type { FlagName } from "./flags.ts";
 import type { TlsFiles } from "../security/tls.ts";
 import type { AutoCompaction, NodeOptions } from "./options.ts";
 import { addressOf, isUnspecified, urlOf } from "./urls.ts";
