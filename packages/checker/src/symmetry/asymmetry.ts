@@ -51,6 +51,10 @@ export function explainStep(
   const added = others.find(({ key }) => !keysOf(own).has(key));
   const due = missing === undefined ? null : images.places.renamedAction(missing.action, names);
   const counterpart = others.find(({ action }) => isEqual(action, due)) ?? added;
+  const named = [missing, added].find(
+    (step) => step !== undefined && images.places.renamedAction(step.action, names).name !== step.action.name,
+  );
+  if (named !== undefined) return explainActionName(named.action, names);
   const told = [
     ...(missing === undefined ? [] : [`In this state:\n${indented(missing.text)}`]),
     counterpart === undefined
@@ -60,6 +64,15 @@ export function explainStep(
   return new AsymmetryError(
     `symmetry declares names as interchangeable, but they are not (${namesText(names)}).\n${told.join("\n")}\n${ADVICE}` +
       adviceOnSets(images.places.sets, [...own, ...others]),
+  );
+}
+
+/** The error for an action that would become another one. Actions are counted by name, and each orbit is expanded only once. */
+function explainActionName({ name }: ActionDescription, names: Permutation): AsymmetryError {
+  return new AsymmetryError(
+    `symmetry can't exchange these names (${namesText(names)}), since the action ${name} is named after one of them. ` +
+      "The names of timers and the types of messages and requests are never interchangeable. " +
+      "Give them other names, or take these out of symmetry.interchangeable.",
   );
 }
 

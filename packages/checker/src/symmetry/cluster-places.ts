@@ -2,11 +2,20 @@
 
 import type { NodeId, Signature } from "@quorate/core";
 import type { Conditions } from "../cluster/budgets.ts";
-import type { Client, Envelope } from "../cluster/cluster.ts";
+import type { Client, Cluster, Envelope } from "../cluster/cluster.ts";
+import type { Local } from "../cluster/local.ts";
 import type { ClusterSystem } from "../cluster/system.ts";
 import type { ActionDescription } from "../engine/system.ts";
 import type { Table } from "../engine/table.ts";
 import { isEqual } from "../values/equal.ts";
+import {
+  renamedBudgets,
+  renamedContents,
+  renamedEnvelope,
+  renamedLocal,
+  renamedTimeLeft,
+  renamedTitle,
+} from "./cluster-records.ts";
 import type { Symmetry } from "./declaration.ts";
 import { Permutations } from "./permutations.ts";
 import type { Places } from "./places.ts";
@@ -26,7 +35,7 @@ export class ClusterPlaces implements Places {
 
   /** @throws TypeError if the declaration does not fit the cluster */
   constructor(system: ClusterSystem, { interchangeable, sets = [] }: Symmetry) {
-    const { clients = {}, persistence = "synchronous", faults = {}, synchrony } = system.options;
+    const { clients = {}, persistence = "synchronous", faults = {}, synchrony, timeouts } = system.options;
     const { mayCrash = system.nodeNames } = faults;
     this.sets = sets;
     this.#system = system;
@@ -41,7 +50,8 @@ export class ClusterPlaces implements Places {
     this.permutations = new Permutations(interchangeable, (names) => {
       const lengths = synchrony?.timers ?? {};
       const keepsCrashes = mayCrash.every((node) => mayCrash.includes(names.get(node) ?? node));
-      return this.#keepsClients(clients, names) && keepsCrashes && isEqual(renamed(lengths, names), lengths);
+      const keepsTimers = isEqual(renamed(lengths, names), lengths) && keepsBudgets(timeouts, names);
+      return this.#keepsClients(clients, names) && keepsCrashes && keepsTimers;
     });
   }
 
@@ -61,9 +71,22 @@ export class ClusterPlaces implements Places {
   }
 
   renamed(place: number, value: unknown, names: Permutation): unknown {
-    if (place !== this.#system.conditionsAt) return renamed(value, names);
-    const { side, ...others } = value as Conditions;
-    return { ...renamed(others, names), side: side === null ? null : this.#sideAfter(side, names) };
+    const { clientAt, conditionsAt } = this.#system;
+    if (place < clientAt) return renamedLocal(value as Local, names);
+    if (place < conditionsAt) return renamed(value, names);
+    if (place === conditionsAt) return this.#conditionsAfter(value as Conditions, names);
+    if (place === this.slots) return renamedEnvelope(value as Envelope<Signature>, names);
+    return (value as readonly Envelope<Signature>[]).map((envelope) => renamedEnvelope(envelope, names));
+  }
+
+  #conditionsAfter(conditions: Conditions, names: Permutation): Conditions {
+    const { left, side, timeLeft = null } = conditions;
+    return {
+      ...conditions,
+      left: renamedBudgets(left, names),
+      side: side === null ? null : this.#sideAfter(side, names),
+      ...(timeLeft === null ? {} : { timeLeft: renamedTimeLeft(timeLeft, names) }),
+    };
   }
 
   inOrder(place: number, value: unknown, isDeclared = false): unknown {
@@ -90,7 +113,9 @@ export class ClusterPlaces implements Places {
 
   renamedAction({ name, details }: ActionDescription, names: Permutation): ActionDescription {
     const { side } = details;
-    if (name !== "partition" || !Array.isArray(side)) return { name, details: renamed(details, names) };
+    if (name !== "partition" || !Array.isArray(side)) {
+      return { name: renamedTitle(name, names), details: renamedContents(details, names) };
+    }
     return { name, details: { side: this.#sideAfter(side as readonly string[], names) } };
   }
 
@@ -116,6 +141,13 @@ export class ClusterPlaces implements Places {
       );
     });
   }
+}
+
+/** Whether each timer becomes one that may fire as often. A timer without a budget never fires, so no step would show it. */
+function keepsBudgets(timeouts: Cluster["options"]["timeouts"], names: Permutation): boolean {
+  if (typeof timeouts !== "object") return true;
+  const budgets = new Map(Object.entries(timeouts));
+  return [...names].every(([name, next]) => (budgets.get(name) ?? 0) === (budgets.get(next) ?? 0));
 }
 
 function indexAfter(all: readonly string[], index: number, names: Permutation): number {

@@ -13,6 +13,7 @@ import { RowMap } from "../engine/row-map.ts";
 import { encode } from "../values/encode.ts";
 import { AsymmetryError } from "./asymmetry-error.ts";
 import { namesText } from "./asymmetry.ts";
+import { renamedHappening } from "./cluster-records.ts";
 import type { Images } from "./images.ts";
 import { renamed } from "./renaming.ts";
 import type { Permutation } from "./renaming.ts";
@@ -105,7 +106,8 @@ export class TwinSteps {
   #happeningAfter(happening: number, permutation: number): number {
     const { places } = this.#images;
     const forms = (this.#happenings[happening] ??= places.permutations.all.map((names) => {
-      const form = encode(places.inOrder(places.slots, renamed(this.#outcomes.happenings.value(happening), names)));
+      const after = renamedHappening(this.#outcomes.happenings.value(happening), names);
+      const form = encode(places.inOrder(places.slots, after));
       if (!this.#happeningForms.has(form)) this.#happeningForms.set(form, this.#happeningForms.size);
       return this.#happeningForms.get(form) as number;
     }));
