@@ -1,4 +1,5 @@
 import { TaskTable } from "../liveness/tasks.ts";
+import type { NamedTask } from "../liveness/tasks.ts";
 import type { ClusterActions } from "./actions.ts";
 import { deliveryOf } from "./cluster.ts";
 import type { Cluster, Fairness } from "./cluster.ts";
@@ -19,11 +20,19 @@ function isOwable(event: string, defaults: Required<Fairness>): event is keyof F
   return Object.hasOwn(defaults, event);
 }
 
-/** The tasks of a cluster: each message's delivery, each timer of each node, and so on. Faults belong to none. */
-export function clusterTasks(options: Cluster["options"], actions: ClusterActions): TaskTable {
+/**
+ * The tasks of a cluster: each message's delivery, each timer of each node, and so on. Faults belong to none.
+ *
+ * @param takesTime see `SynchronousPhase.takesTime`
+ */
+export function clusterTasks(
+  options: Cluster["options"],
+  actions: ClusterActions,
+  takesTime: () => boolean,
+): TaskTable {
   const { fairness = {} } = options;
   const defaults = { ...DEFAULTS, deliver: deliveryOf(options) };
-  return new TaskTable((action, detail) => {
+  const find = (action: number, detail: number): NamedTask => {
     const name = actions.names[action] ?? "";
     const event = name.split(" ", 1).join();
     if (event === "synchronise") return { name: event, strength: "weak" };
@@ -31,5 +40,7 @@ export function clusterTasks(options: Cluster["options"], actions: ClusterAction
     // A client's requests follow one another, so they are one task, whatever their types; timers are told apart by name.
     const what = event === "timeout" ? name : event;
     return { name: `${what} ${actions.ownerOf(action, detail)}`, strength: fairness[event] ?? defaults[event] };
-  });
+  };
+  // If timers need not fire, time need not pass.
+  return new TaskTable(find, () => fairness.timeout !== "none" && takesTime());
 }

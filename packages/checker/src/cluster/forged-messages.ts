@@ -41,11 +41,7 @@ export function forgedMessages({ options }: Cluster): readonly Envelope<Signatur
   if (liars.length === 0) return [];
   const { byzantine = [] } = options.faults ?? {};
   const nodes = Object.keys(options.nodes).map(nodeId);
-  const { synchrony } = options;
-  const isInStep = synchrony === undefined || synchrony.phases === "equal";
-  // So few states have more messages if all timers begin together, and some messages are only sent if they don't.
-  const inStep = isInStep ? [] : messagesWithoutFaults({ ...options, synchrony: { ...synchrony, phases: "equal" } });
-  const messages = recombined([...inStep, ...messagesWithoutFaults(options)]);
+  const messages = recombined(variantsOf(options).flatMap(messagesWithoutFaults));
   const isCut = (from: NodeId, to: NodeId): boolean =>
     options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) === true;
   return liars.flatMap((from) =>
@@ -56,18 +52,47 @@ export function forgedMessages({ options }: Cluster): readonly Envelope<Signatur
 }
 
 /**
+ * The cluster, and before it simpler ones. In so few states those have more messages, but some messages are only sent if timers don't
+ * begin together, if a disk lags, or if a constraint on messages lets a run go on.
+ */
+function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] {
+  const { synchrony, network, persistence = "synchronous" } = options;
+  const simple: Cluster["options"] = {
+    ...options,
+    persistence: "synchronous",
+    network: { ...network, consumes: false },
+  };
+  const isInStep = synchrony === undefined || synchrony.phases === "equal";
+  return [
+    ...(isInStep ? [] : [{ ...simple, synchrony: { ...synchrony, phases: "equal" as const } }]),
+    ...(persistence === "synchronous" && network?.consumes !== true ? [] : [simple]),
+    options,
+  ];
+}
+
+/**
  * The messages that the nodes of a cluster send if all of them are correct. States with something new in them, such as a message, are expanded
  * first: few of them lead to nearly all messages.
  */
 function messagesWithoutFaults({ network, ...options }: Cluster["options"]): readonly Message[] {
   const { nodes, clients = {}, observers = {}, timeouts = "unlimited", synchrony, constraint } = options;
-  const { order = "none", cut = [] } = network ?? {};
+  const { persistence = "synchronous" } = options;
+  const { order = "none", cut = [], consumes = false } = network ?? {};
   const isBounded = constraint === undefined ? {} : { constraint };
   const isTimed = synchrony === undefined ? {} : { synchrony };
   const system = new ClusterSystem(
     {
       kind: "cluster",
-      options: { nodes, clients, observers, timeouts, network: { order, cut }, ...isBounded, ...isTimed },
+      options: {
+        nodes,
+        clients,
+        observers,
+        timeouts,
+        persistence,
+        network: { order, cut, consumes },
+        ...isBounded,
+        ...isTimed,
+      },
     },
     new Hasher(0),
   );

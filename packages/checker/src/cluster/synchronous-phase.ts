@@ -51,6 +51,7 @@ export class SynchronousPhase {
   /** By node and local state, see `Outcomes.rowOf`: its running timers, as one number. */
   readonly #running = new IdMap();
   readonly #timerLists = new Map<string, number>();
+  #takesTime = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -59,6 +60,12 @@ export class SynchronousPhase {
   /** Whether it has begun in these conditions. */
   isOn(conditions: number): boolean {
     return this.#parts.clocks.areRunning(conditions);
+  }
+
+  /** While a successor is emitted: whether time passes in its transition. Requests don't count, since they can't go on for ever. */
+  get takesTime(): boolean {
+    const { from, layout } = this.#parts;
+    return this.#takesTime && this.isOn(from.words[from.at + layout.conditionsAt] as number);
   }
 
   /** Emits the transition by which it begins. */
@@ -110,12 +117,17 @@ export class SynchronousPhase {
   successors(sink: Sink, conditions: number): void {
     this.#parts.writer.sleepers.begin(NO_NOTES);
     const moments = this.#moments(conditions);
+    this.#takesTime = false;
     this.#deliveries(sink, conditions);
     this.#nodeOptions(sink, conditions, moments);
     this.timeouts(sink, conditions);
+    this.#takesTime = false;
     this.#requests(sink, moments);
     const { clocks, forgeries } = this.#parts;
-    forgeries.successors(sink, null, moments, (moment, outcome) => clocks.after(moment, outcome));
+    forgeries.successors(sink, null, moments, (moment, outcome) => {
+      this.#takesTime = moment !== conditions || (clocks.mayHideTime(outcome) && !this.#isBusy());
+      return clocks.after(moment, outcome);
+    });
   }
 
   /** The conditions in which something may happen that has no time of its own. No time passes while the cluster is busy. */
@@ -156,6 +168,7 @@ export class SynchronousPhase {
         // A crash sets no timer, so the time may as well pass after it. A write is made at once.
         for (const moment of type === "start" ? moments : [option.conditions]) {
           const next = clocks.after(moment, outcome);
+          this.#takesTime = type === "start" && moment !== conditions;
           writer.emit(sink, node, ~option.happening, outcome, NONE, next, NONE, 0, option.action, option.detail);
         }
       }
@@ -181,6 +194,8 @@ export class SynchronousPhase {
     if (this.#isBusy()) return;
     const { from, outcomes, writer, clocks } = this.#parts;
     const timeouts = (this.#timeouts[conditions] ??= this.#timeoutsIn(conditions));
+    // Timers have a length, so time passes in a run in which they fire again and again.
+    this.#takesTime = true;
     for (const { moment, node, happening, action, detail } of timeouts) {
       const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
       writer.emit(sink, node, ~happening, outcome, NONE, clocks.after(moment, outcome), NONE, 0, action, detail);

@@ -100,6 +100,16 @@ export class Clocks {
     return this.#phases === "equal" ? [conditions] : this.momentsOfTimers(conditions);
   }
 
+  /**
+   * With equal phases a forged message only comes when a timer fires. If it sets a timer, it also stands for one that comes later,
+   * just in time to keep that timer from firing.
+   */
+  mayHideTime(outcome: number): boolean {
+    if (this.#phases !== "equal") return false;
+    const steps = this.#changes.value(this.#changeOf(outcome))?.steps ?? [];
+    return steps.some(({ type, timer }) => type === "setTimer" && this.#lengths[timer] !== undefined);
+  }
+
   /** The conditions at each moment from now until the next timer has to fire. */
   #momentsFrom(conditions: number): readonly number[] {
     const length = this.#deadline(conditions) / this.#unit + 1;

@@ -66,6 +66,15 @@ test("a timer that only its budget keeps from firing is not a counterexample, an
   expect(without).toMatchObject({ verdict: "violated" });
 });
 
+test("leadsTo is not tested if its goal only comes before its condition, and the bounds end each run", async () => {
+  const options: Options = {
+    quiescent: {},
+    constraint: (s) => !s.node("ben").disk.heard,
+    leadsTo: { arrives: [(s) => s.messages.length > 0, (s) => s.messages.length === 0] },
+  };
+  expect((await run(greeters({}, options))).properties).toMatchObject([{ verdict: "unreached" }]);
+});
+
 test("the goal stays possible if a node may restart, and not if it has stopped", async () => {
   const possible: Options = { quiescent: {}, alwaysPossible: { hears: (s) => s.node("ben").disk.heard } };
   expect(await run(greeters({}, { ...possible, ...crash }))).toMatchObject({ verdict: "holds" });

@@ -38,11 +38,11 @@ export function findFairRun(graph: Graph, tasks: Tasks, { states, before }: Wait
   const left: Int32Array[] = [states];
   for (let set = left.pop(); set !== undefined; set = left.pop()) {
     components.divide(set, (component, number) => {
-      // A run can't end in any of these states, so a single one is not a loop.
-      if (component.length === 1) return;
+      // A run can't end in any of these states, so it has to take some transition between them.
+      if (component.length === 1 && !hasSelfLoop(graph, component[0] as number)) return;
       const rest = owed.judge(component, (state) => components.setOf[state] === number);
       if (rest === null) fair.add(number);
-      else if (rest.length > 1) left.push(rest);
+      else if (rest.length > 0) left.push(rest);
     });
   }
   const entry = states.find((state) => fair.has(components.setOf[state] as number));
@@ -51,6 +51,10 @@ export function findFairRun(graph: Graph, tasks: Tasks, { states, before }: Wait
   const component = states.filter((state) => components.setOf[state] === set);
   // If bounds were ignored, the loop would owe steps that lead out of the model.
   return { path: pathTo(entry), loop: heedsBounds ? loopThrough(graph, tasks, component, entry) : [] };
+}
+
+function hasSelfLoop({ hasSelfLoops, first, targets }: Graph, state: number): boolean {
+  return hasSelfLoops && targets.words.subarray(first.words[state], first.words[state + 1]).includes(state);
 }
 
 const NO_STATES = new Int32Array(0);

@@ -41,6 +41,8 @@ export class Graph {
   readonly decided: readonly (WordList | null)[];
   /** Whether any transition leads out of the model. */
   isBounded = false;
+  /** Whether any transition leads back to its own state. Only those are recorded in which time passes. */
+  hasSelfLoops = false;
   /** Whether the constraint excludes any initial state. */
   lacksBeginnings = false;
   /** The states with a successor that the constraint excludes, in order. Their transitions need not be recorded. */
@@ -77,6 +79,7 @@ export class Graph {
   /** Adds a transition of the last state. */
   addTransition(target: number, task: number, action: number, detail: number): void {
     if (target === OUTSIDE) this.isBounded = true;
+    else if (target === this.size - 1) this.hasSelfLoops = true;
     this.targets.push(target);
     this.tasks.push(task);
     this.events?.add(action, detail);

@@ -1,13 +1,14 @@
 import type { GoalProperty, Tasks } from "../engine/system.ts";
 import { findFairRun } from "./fair-run.ts";
 import type { Run } from "./fair-run.ts";
+import { OUTSIDE } from "./graph.ts";
 import type { Graph } from "./graph.ts";
 import { firstWithoutWay } from "./reachability.ts";
 import { isWaiting, waitingStates } from "./waiting.ts";
 
 /** The verdict on a property of runs, once the graph is complete. */
 export interface RunVerdict {
-  /** `unreached`: there is no state with its condition, or none with its goal, so it says nothing. */
+  /** `unreached`: no state has its condition, or no run goes on from there to its goal, so it says nothing. */
   readonly verdict: "holds" | "violated" | "unreached";
   /** The run that breaks it. For `alwaysPossible`, a path of one state from which the goal can't be reached. */
   readonly run: Run | null;
@@ -21,7 +22,21 @@ export function judgeRuns(graph: Graph, tasks: Tasks, { kind }: GoalProperty, in
   const run = breaking(true);
   if (run !== null) return { verdict: "violated", run, isBounded: false };
   const isBounded = isCutShort(graph, kind, index) || (graph.isBounded && breaking(false) !== null);
-  return { verdict: graph.isMet(index) ? "holds" : "unreached", run: null, isBounded };
+  // Without bounds, each run that waits for the goal reaches it.
+  const isMet = graph.isMet(index) && (kind !== "leadsTo" || !isBounded || followsGoal(graph, index));
+  return { verdict: isMet ? "holds" : "unreached", run: null, isBounded };
+}
+
+/** Whether some run has the goal in a state with the condition, or after it. */
+function followsGoal(graph: Graph, index: number): boolean {
+  const { first, targets, size } = graph;
+  for (let state = 0; state < size; state++) {
+    if (graph.isCondition(index, state) && graph.isGoal(index, state)) return true;
+  }
+  const isGoal = (target: number): boolean => target !== OUTSIDE && graph.isGoal(index, target);
+  return waitingStates(graph, index).states.some((state) =>
+    targets.words.subarray(first.words[state], first.words[state + 1]).some(isGoal),
+  );
 }
 
 /** Whether the constraint ends a run that could break the property later. Only `eventually` can't, once its goal was met. */

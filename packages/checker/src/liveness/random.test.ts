@@ -38,3 +38,17 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
   expect(sample.verdicts("holds")).toBeGreaterThan(5);
   expect(sample.verdicts("violated")).toBeGreaterThan(5);
 });
+
+test("they do so too if the cluster is synchronous", async () => {
+  const sample = new RunsSample();
+  const property = fc.asyncProperty(
+    randomCluster({ order: "fifo", loss: 0, duplication: 0 }).filter(({ subject }) => "synchrony" in subject().options),
+    runsTable,
+    async ({ subject }, table) => {
+      await sample.compare(withRuns(subject(), table), 2 * STATES_MAX);
+    },
+  );
+  await fc.assert(property, { numRuns: 200 });
+  expect(sample.verdicts("holds")).toBeGreaterThan(5);
+  expect(sample.verdicts("violated")).toBeGreaterThan(5);
+});

@@ -1,6 +1,6 @@
 import { NO_TASK } from "../engine/system.ts";
 import type { System } from "../engine/system.ts";
-import { enter, successorsOf, traceOf } from "../trace/trace.ts";
+import { enter, successorWhere, traceOf } from "../trace/trace.ts";
 import type { Trace, TraceStep } from "../trace/trace.ts";
 import type { Run } from "./fair-run.ts";
 import type { Graph } from "./graph.ts";
@@ -26,13 +26,14 @@ export function runTrace(
   const steps: TraceStep[] = [...traceOf(system, stem)];
   /** Takes a transition to a state, as part of a task if that matters. */
   const go = (state: number, task: number): void => {
-    const found = successorsOf(system, false).find(
+    const found = successorWhere(
+      system,
+      false,
       ({ lo, hi, action, detail }) =>
         lo === numbers.lo.words[state] &&
         hi === numbers.hi.words[state] &&
-        (task === NO_TASK || system.tasks.taskOf(action, detail) === task),
+        (task === NO_TASK || system.tasks.taskOf(action, detail) === task || system.tasks.taskOfTime() === task),
     );
-    if (found === undefined) throw new Error(`A run can't be repeated: there is no way to state ${state}.`);
     steps.push({
       action: system.describeAction(found.action, found.detail),
       state: system.describeState(found),

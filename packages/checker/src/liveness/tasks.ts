@@ -22,13 +22,17 @@ export interface NamedTask {
 /** Numbers the tasks, and caches the task of each transition. */
 export class TaskTable implements Tasks {
   readonly #find: (action: number, detail: number) => NamedTask;
+  readonly #takesTime: () => boolean;
   readonly #known = new PairMap();
   readonly #numbers = new Map<string, number>();
   /** By task. The first number is NO_TASK. */
   readonly #strong: boolean[] = [false];
+  #time = NO_TASK;
 
-  constructor(find: (action: number, detail: number) => NamedTask) {
+  /** @param takesTime whether time passes in the transition that is being emitted */
+  constructor(find: (action: number, detail: number) => NamedTask, takesTime: () => boolean = () => false) {
     this.#find = find;
+    this.#takesTime = takesTime;
   }
 
   taskOf(action: number, detail: number): number {
@@ -38,6 +42,12 @@ export class TaskTable implements Tasks {
     const task = strength === "none" ? NO_TASK : (this.#numbers.get(name) ?? this.#add(name, strength));
     this.#known.add(action, detail, task);
     return task;
+  }
+
+  taskOfTime(): number {
+    if (!this.#takesTime()) return NO_TASK;
+    if (this.#time === NO_TASK) this.#time = this.#strong.push(true) - 1;
+    return this.#time;
   }
 
   isStrong(task: number): boolean {

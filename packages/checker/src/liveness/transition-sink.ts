@@ -60,8 +60,12 @@ export class TransitionSink implements Sink {
     if (!this.#records) return isFound;
     const { from, tasks } = this.#system;
     const changes = this.#timers.allow(action, detail);
+    const time = tasks.taskOfTime();
+    if (time !== NO_TASK) this.#graph.addTransition(target, time, action, detail);
     if (lo === from.lo && hi === from.hi) return isFound;
-    this.#graph.addTransition(target, changes ? tasks.taskOf(action, detail) : NO_TASK, action, detail);
+    const task = changes ? tasks.taskOf(action, detail) : NO_TASK;
+    // As time passes, each timer fires unless it is set again. Its own weak task would make it fire even then.
+    if (time === NO_TASK || tasks.isStrong(task)) this.#graph.addTransition(target, task, action, detail);
     return isFound;
   }
 

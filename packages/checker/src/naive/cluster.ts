@@ -67,6 +67,10 @@ type TimeLeft = { readonly [id: string]: { readonly [timer: string]: number | { 
 
 type View = ClusterState<Signature, { readonly [name: string]: Plain }>;
 
+function hasTimers(state: State | undefined): boolean {
+  return Object.values(state?.timeLeft ?? {}).some((timers) => Object.keys(timers).length > 0);
+}
+
 // Long for a reason: it has everything that can happen in a cluster side by side.
 export function naiveCluster(
   { options }: Cluster,
@@ -357,6 +361,8 @@ export function naiveCluster(
     });
     const isBusy = arrivals.length > 0 || ofNodes.some(({ action }) => action === "persist");
     const moments = isBusy ? [state] : later(state);
+    const mustGoOn = owed("timeout", "") !== undefined;
+    const isEqual = options.synchrony?.phases === "equal";
     const due = (isBusy ? [] : moments).flatMap((then) =>
       Object.entries(then.timeLeft ?? {}).flatMap(([id, timers]) => {
         const now = local(then, id);
@@ -367,18 +373,29 @@ export function naiveCluster(
             action: `timeout ${timer}`,
             state: fired(then, id, now, timer),
             task: owed("timeout", `${id} ${timer}`),
+            takesTime: mustGoOn,
           }));
       }),
     );
-    const others = (options.synchrony?.phases === "equal" ? [state] : moments).flatMap((then) => [
+    const others = (isEqual ? [state] : moments).flatMap((then, units) => [
       ...ids.flatMap((id) => {
         const now = local(then, id);
         return now.status === "down"
-          ? [{ action: "restart", state: started(then, id, now.disk), task: owed("restart", id) }]
+          ? [
+              {
+                action: "restart",
+                state: started(then, id, now.disk),
+                task: owed("restart", id),
+                takesTime: mustGoOn && units > 0,
+              },
+            ]
           : [];
       }),
       ...requests(then),
-      ...forgeries(then),
+      ...forgeries(then).map((forgery, index) => {
+        const mayBeLater = isEqual && !isBusy && hasTimers(forgeries({ ...then, timeLeft: {} })[index]?.state);
+        return Object.assign(forgery, { takesTime: mustGoOn && (units > 0 || mayBeLater) });
+      }),
     ]);
     return [...arrivals, ...ofNodes, ...due, ...others];
   };

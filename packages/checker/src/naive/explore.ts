@@ -12,6 +12,8 @@ export interface NaiveTransition<S> {
   readonly state: S;
   /** The task that must be done in the end if it stays possible; absent if it need never be done. */
   readonly task?: NaiveTask | undefined;
+  /** Whether time passes in it, and has to go on passing. */
+  readonly takesTime?: boolean;
 }
 
 /** Transitions with tasks of equal names are one task, see naive/runs.ts. */

@@ -15,7 +15,7 @@ export interface NaiveRunResult {
   readonly isBounded: boolean;
 }
 
-/** A transition to another state, by its index; to -1 if it leads out of the model. */
+/** A transition to a state, by its index; to -1 if it leads out of the model. */
 interface Edge {
   readonly to: number;
   readonly task: NaiveTask | undefined;
@@ -28,6 +28,8 @@ interface Graph<View> {
   /** The states with a successor that the constraint excludes, and -1 if it excludes an initial state. */
   readonly cut: readonly number[];
 }
+
+const TIME: NaiveTask = { name: "time", isStrong: true };
 
 /** The most strongly fair tasks: each doubles the number of cases. */
 const STRONG_MAX = 6;
@@ -52,7 +54,8 @@ export function naiveRuns<S, View>(system: NaiveSystem<S, View>, most: number): 
     isCut: boolean = cut.length > 0,
   ): NaiveRunResult => {
     if (isBroken(true)) return { name, verdict: "violated", isBounded: false };
-    const says = when.includes(true) && goal.includes(true);
+    const roots = [...when.keys()].filter((state) => when[state] === true);
+    const says = [...reachable(edges, roots, () => true)].some((state) => goal[state] === true);
     return { name, verdict: says ? "holds" : "unreached", isBounded: isCut || (isBounded && isBroken(false)) };
   };
   /** @param isOnce whether a run that has met the goal is done */
@@ -88,7 +91,12 @@ export function naiveRuns<S, View>(system: NaiveSystem<S, View>, most: number): 
             (next) => goal[next] === true || (heeds && edges[next]?.some(({ to }) => to < 0) === true),
           );
         });
-      return judge(name, [true], goal, isLost);
+      return judge(
+        name,
+        views.map(() => true),
+        goal,
+        isLost,
+      );
     }),
   ];
 }
@@ -107,7 +115,10 @@ function graphOf<S, View>(system: NaiveSystem<S, View>, most: number): Graph<Vie
   const edges: Edge[][] = [];
   for (const state of states) {
     if (states.length > most) return null;
-    const changing = system.successors(state).filter((next) => encode(next.state) !== encode(state));
+    const changing = system.successors(state).flatMap((next) => {
+      const isOwn = encode(next.state) !== encode(state) && (next.takesTime !== true || next.task?.isStrong === true);
+      return [...(next.takesTime === true ? [{ ...next, task: TIME }] : []), ...(isOwn ? [next] : [])];
+    });
     const held = system.heldBack?.(state) ?? [];
     const taken = changing.map(({ state: next, task }) => ({ to: numberOf(next), task }));
     if (taken.some(({ to }) => to < 0)) cut.push(edges.length);

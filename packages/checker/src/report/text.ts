@@ -12,6 +12,7 @@ import type { LimitName } from "../engine/limits.ts";
 import type { RunEnding } from "../liveness/run-trace.ts";
 import type { PropertyKind } from "../properties.ts";
 import { labelLines, settledText } from "../valency/text.ts";
+import { isEqual } from "../values/equal.ts";
 import { isComplete } from "../run.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 
@@ -93,7 +94,7 @@ export function reportTrace(console: Console, result: Pick<RunResult, "propertie
 }
 
 /** How the last state of a trace breaks its property, or the run that goes on from there. */
-export function violationText({ name, kind, ending, valency }: PropertyResult, states: number): string {
+export function violationText({ name, kind, trace, ending, valency }: PropertyResult, states: number): string {
   switch (kind) {
     case "always":
       return `Property ${name} does not hold in state ${states}.`;
@@ -106,9 +107,9 @@ export function violationText({ name, kind, ending, valency }: PropertyResult, s
     case "quiescent":
       return `Property ${name} does not hold in state ${states}, and nothing more happens there by itself.`;
     case "eventually":
-      return `Property ${name} holds in no state of this run. ${endingText(ending, states)}`;
+      return `Property ${name} holds in no state of this run. ${endingText(ending, states, trace)}`;
     case "leadsTo":
-      return `Property ${name} does not hold: its goal is not met from state ${(ending?.since ?? 0) + 1} on. ${endingText(ending, states)}`;
+      return `Property ${name} does not hold: its goal is not met from state ${(ending?.since ?? 0) + 1} on. ${endingText(ending, states, trace)}`;
     case "alwaysPossible":
       return `Property ${name} can't be reached any more from state ${states}.`;
     case "valency":
@@ -120,8 +121,12 @@ export function violationText({ name, kind, ending, valency }: PropertyResult, s
   }
 }
 
-function endingText(ending: RunEnding | undefined, states: number): string {
+function endingText(ending: RunEnding | undefined, states: number, trace: PropertyResult["trace"]): string {
   const next = ending?.loop ?? states;
+  const [before, last] = trace?.slice(-2) ?? [];
+  // Only time passes in such a step.
+  const isIdle = before !== undefined && last !== undefined && isEqual(before.state, last.state);
+  if (next === states - 1 && isIdle) return "Its last step may repeat for ever.";
   if (next === states - 1) return `It may end in state ${states}, where nothing more has to happen.`;
   return `State ${states} is state ${next} again, and the steps from there may repeat for ever.`;
 }
@@ -131,7 +136,7 @@ export function unreachedText(name: string, kind: PropertyKind): string {
   if (kind === "quiescent") {
     return `Property ${name} is not tested: no state is quiescent, since in each of them something more can happen by itself.`;
   }
-  if (kind === "leadsTo") return `Property ${name} is not tested: no state satisfies its condition, or none its goal.`;
+  if (kind === "leadsTo") return `Property ${name} is not tested: no run has its condition and then its goal.`;
   if (kind === "valency") return `Property ${name} is not tested: there are no two decisions to choose from.`;
   return `Property ${name} is never reached: no state satisfies it.`;
 }

@@ -1,0 +1,80 @@
+/** In a synchronous cluster time has to pass, and a timer fires unless it is set again; worked out by hand. */
+
+import { nodeId } from "@quorate/core";
+import type { Effect, Protocol, Signature } from "@quorate/core";
+import { describe, expect, test } from "vitest";
+import { cluster } from "../cluster/cluster.ts";
+import type { ClusterOptions } from "../cluster/cluster.ts";
+import { violationText } from "../report/text.ts";
+import { run } from "../run.ts";
+import { systemOf } from "../subject.ts";
+import { replay } from "../trace/replay.ts";
+
+interface Scripted extends Signature {
+  /** The node's effects when it starts, and after each timer or message. */
+  readonly config: { readonly [event: string]: readonly Effect<Scripted>[] };
+  /** Whether its timer `alarm` has fired. */
+  readonly durable: boolean;
+}
+type Options = Partial<ClusterOptions<Scripted, Record<never, never>>>;
+
+const scripted: Protocol<Scripted> = {
+  name: "scripted",
+  initial: () => false,
+  start: (script, durable) => ({ state: { durable, volatile: null }, effects: script["start"] ?? [] }),
+  step(script, { durable }, input) {
+    const event = input.type === "timeout" ? input.timer : input.type === "receive" ? input.message.type : "";
+    return { state: { durable: durable || event === "alarm", volatile: null }, effects: script[event] ?? [] };
+  },
+};
+
+const set = (timer: string) => ({ type: "setTimer", timer }) as const;
+const send = (to: string, type: string) => ({ type: "send", to: nodeId(to), message: { type }, after: "now" }) as const;
+
+/** Whether bob's alarm fires in the end; if not, the report's last sentence. */
+async function alarm(scripts: { readonly [node: string]: Scripted["config"] }, options: Options): Promise<string> {
+  const subject = cluster<Scripted, Record<never, never>>({
+    nodes: Object.fromEntries(Object.entries(scripts).map(([id, config]) => [id, { protocol: scripted, config }])),
+    network: { order: "fifo" },
+    eventually: { fires: (s) => s.node("bob").disk },
+    ...options,
+  });
+  const [property] = (await run(subject)).properties;
+  if (property === undefined || property.trace === null) return property?.verdict ?? "";
+  expect(replay(systemOf(subject), property.trace, { property: "fires", kind: "eventually" }).verdict).toBe("violated");
+  return `${property.trace.at(-1)?.action?.name}: ${violationText(property, property.trace.length).split(". ").at(-1)}`;
+}
+
+const ada = { start: [set("tick")], tick: [send("bob", "beat"), set("tick")] };
+
+describe.each(["any", "equal"] as const)("with phases %s", (phases) => {
+  const synchrony = { timers: { tick: 1, alarm: 3 }, since: "start", phases } as const;
+  const faults = { byzantine: ["ada"] };
+
+  test("a liar keeps a timer from firing, as a correct node does", async () => {
+    const bob = { start: [set("alarm")], beat: [set("alarm")] };
+    expect(await alarm({ ada, bob }, { synchrony })).toMatch(/may repeat for ever/);
+    expect(await alarm({ ada, bob }, { synchrony, faults })).toBe("forge beat: Its last step may repeat for ever.");
+  });
+
+  test("but not by messages that leave it running", async () => {
+    const bob = { start: [set("alarm")], beat: [send("bob", "note")], note: [] };
+    // Two in flight would stop time, and have no end.
+    const constraint: Options["constraint"] = (s) => s.messages.length <= 1;
+    expect(await alarm({ ada, bob }, { synchrony, faults, constraint })).toBe("holds");
+  });
+
+  test("of two timers that are due together, one may always be first and set the other again", async () => {
+    const bob = { start: [set("tick"), set("alarm")], tick: [set("tick"), set("alarm")] };
+    const together = { ...synchrony, timers: { tick: 1, alarm: 1 } };
+    expect(await alarm({ bob }, { synchrony: together })).toMatch(/^timeout tick: /);
+    expect(await alarm({ bob }, { synchrony: together, fairness: { timeout: "strong" } })).toBe("holds");
+  });
+
+  test("crashes of another node don't stop time", async () => {
+    const scripts = { ada: { start: [set("tick")], tick: [set("tick")] }, bob: { start: [set("alarm")] } };
+    const options: Options = { synchrony, faults: { crashRecovery: "unlimited", mayCrash: ["ada"] } };
+    expect(await alarm(scripts, { ...options, fairness: { restart: "weak" } })).toBe("holds");
+    expect(await alarm(scripts, { ...options, fairness: { timeout: "none" } })).toMatch(/nothing more has to happen/);
+  });
+});
