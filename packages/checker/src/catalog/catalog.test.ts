@@ -5,7 +5,7 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 import { EXIT, UserError } from "../exit.ts";
 import { Workplace } from "../testing/workplace.ts";
 import { didYouMean } from "@quorate/core/words";
-import { findRoot, listSpecs, readManifest, select } from "./catalog.ts";
+import { findRoot, listSpecs, readManifest, select, selectIn } from "./catalog.ts";
 
 const workplace = new Workplace();
 afterAll(() => workplace.remove());
@@ -26,6 +26,10 @@ function faultOf(word: string): readonly [number, string] {
   }
   return [EXIT.ok, ""];
 }
+
+test("the command that lists the specs has the folder that the user named", () => {
+  expect(() => selectIn(root, "elsewhere")).toThrow(/quorate-check list --specs .*specs'?` shows the specs/);
+});
 
 test("specs are the folders with a spec.ts, sorted by name, without installed packages", () => {
   expect(listSpecs(root).map(({ name }) => name)).toEqual(["locks/mutex", "locks/token", "other"]);

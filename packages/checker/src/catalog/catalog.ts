@@ -10,6 +10,7 @@ import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { EXIT, UserError } from "../exit.ts";
 import { parseManifest } from "../manifest.ts";
 import type { Manifest } from "../manifest.ts";
+import { commandLine } from "../report/command-line.ts";
 import { didYouMean } from "@quorate/core/words";
 import { explainManifestError } from "./explain.ts";
 import { misnamedIn, scriptIn } from "./misnamed-files.ts";
@@ -110,9 +111,10 @@ export interface Selection {
 /**
  * Reads `<spec>[:<model>]`, where the spec is a name, a folder of names, or the path of a file.
  *
+ * @param given the folder of `--specs`, if the user named one
  * @throws UserError if there is no such spec, with similar names
  */
-export function select(word: string, root: () => string): readonly Selection[] {
+export function select(word: string, root: () => string, given?: string): readonly Selection[] {
   const colon = word.lastIndexOf(":");
   const [name, model] = colon > 0 ? [word.slice(0, colon), word.slice(colon + 1)] : [word, null];
   if (isPath(name)) return [{ files: fileAt(name), model }];
@@ -122,12 +124,17 @@ export function select(word: string, root: () => string): readonly Selection[] {
   // Only faults in the selected part prevent the run.
   const amiss = overlooked.filter((other) => other.name === name || other.name.startsWith(`${name}/`));
   rejectOverlooked(amiss.map(({ fault }) => fault));
-  if (found.length === 0) throw new UserError(EXIT.load, `There is no spec ${name}.${suggestion(name, specs)}`);
+  if (found.length === 0) throw new UserError(EXIT.load, `There is no spec ${name}.${suggestion(name, specs, given)}`);
   if (model !== null && found.length > 1) {
     const names = found.map((spec) => spec.name).join(", ");
     throw new UserError(EXIT.usage, `${word} names a model of several specs at once (${names}); name one spec.`);
   }
   return found.map((files) => ({ files, model }));
+}
+
+/** As `select`, in the folder of `--specs` or else in the nearest one. */
+export function selectIn(given: string | undefined, word: string): readonly Selection[] {
+  return select(word, () => given ?? findRoot("."), given);
 }
 
 /** Reads a spec's manifest; null if it has none. */
@@ -141,7 +148,7 @@ export function readManifest({ manifestFile }: SpecFiles): Manifest | null {
   }
 }
 
-function suggestion(name: string, specs: readonly SpecFiles[]): string {
+function suggestion(name: string, specs: readonly SpecFiles[], given: string | undefined): string {
   const file = scriptIn(readdirSync("."), name);
   if (file !== null) return ` Did you mean ./${file}?`;
   const names = specs.map((spec) => spec.name);
@@ -150,9 +157,8 @@ function suggestion(name: string, specs: readonly SpecFiles[]): string {
   const near = didYouMean(name, [...names, ...folders, ...leaves.keys()]);
   const leaf = near.slice(" Did you mean ".length, -1);
   const full = leaves.get(leaf) ?? leaf;
-  return near === ""
-    ? " `npx quorate-check list` shows the specs."
-    : ` Did you mean ${full}? \`npx quorate-check list\` shows them all.`;
+  const list = commandLine(["list"], given);
+  return near === "" ? ` \`${list}\` shows the specs.` : ` Did you mean ${full}? \`${list}\` shows them all.`;
 }
 
 /** Whether a word of the command line is the path of a file or folder rather than a name. */

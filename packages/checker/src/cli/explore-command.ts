@@ -2,7 +2,7 @@
 
 import { once } from "node:events";
 import { platform } from "node:os";
-import { findRoot, select } from "../catalog/catalog.ts";
+import { selectIn } from "../catalog/catalog.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { bundleAssets } from "../explore/assets.ts";
@@ -32,8 +32,8 @@ const MILLISECONDS_MAX = 300_000;
 export async function exploreCommand(words: readonly string[], options: ExploreOptions): Promise<ExitCode> {
   const console = openConsole(false);
   const signal = interruption();
-  const { specs: names, assignments } = separateWords(words, options.set ?? []);
-  const selections = names.flatMap((word) => select(word, () => options.specs ?? findRoot(".")));
+  const { specs: names, assignments } = separateWords(words, options.set ?? [], options.specs);
+  const selections = names.flatMap((word) => selectIn(options.specs, word));
   const [selection] = selections;
   if (selection === undefined || selections.length > 1) {
     const all = selections.map(({ files }) => files.name).join(", ");

@@ -1,6 +1,6 @@
 /** `quorate-check list`: the specs, their models, parameters and bounds. */
 
-import { findRoot, listSpecs, readManifest, select } from "../catalog/catalog.ts";
+import { findRoot, listSpecs, readManifest, selectIn } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
 import { rangeOf } from "../catalog/settings.ts";
 import type { Manifest } from "../manifest.ts";
@@ -17,7 +17,7 @@ export async function listCommand(
 ): Promise<ExitCode> {
   const console = openConsole(false);
   const root = (): string => options.specs ?? findRoot(".");
-  const specs = word === undefined ? listSpecs(root()) : select(word, root).map(({ files }) => files);
+  const specs = word === undefined ? listSpecs(root()) : selectIn(options.specs, word).map(({ files }) => files);
   for (const files of specs) {
     const { about, parameters } = await loadSpec(files);
     const manifest = readManifest(files);

@@ -3,7 +3,7 @@
  * `--guards`, each removes one guard from the code.
  */
 
-import { findRoot, isPath, listSpecs, select } from "../catalog/catalog.ts";
+import { findRoot, isPath, listSpecs, selectIn } from "../catalog/catalog.ts";
 import type { Mutant, MutantReference } from "../mutants/mutant.ts";
 import type { RunResult } from "../run.ts";
 import { reportTrace } from "../report/text.ts";
@@ -33,7 +33,7 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
   const plain = openConsole(false);
   const root = (): string => given.specs ?? findRoot(".");
   const { word, options } = separated(spec, given, root);
-  const specs = word === undefined ? listSpecs(root()) : select(word, root).map(({ files }) => files);
+  const specs = word === undefined ? listSpecs(root()) : selectIn(given.specs, word).map(({ files }) => files);
   const jobs: Job[] = [];
   for (const files of specs) for (const job of await mutantJobs(files, choiceOf(options))) jobs.push(job);
   const ids = new Set(jobs.map((job) => (job.type === "mutant" ? job.mutant.id : "")));

@@ -8,7 +8,7 @@ import { diagramOf } from "../diagram/from-trace.ts";
 import type { Claim } from "../diagram/from-trace.ts";
 import type { Model } from "../model/model.ts";
 import { explainManifestError } from "../catalog/explain.ts";
-import { findRoot, select } from "../catalog/catalog.ts";
+import { selectIn } from "../catalog/catalog.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
 import { loadMutants, loadSpec } from "../catalog/load.ts";
 import { setting } from "../catalog/settings.ts";
@@ -156,7 +156,7 @@ function readTrace(file: string): ReturnType<typeof fromItf> {
 }
 
 function filesOf({ spec }: TraceOrigin, specs: string | undefined): SpecFiles {
-  const [selection] = select(spec, () => specs ?? findRoot("."));
+  const [selection] = selectIn(specs, spec);
   if (selection === undefined) throw new UserError(EXIT.load, `There is no spec ${spec}.`);
   return selection.files;
 }

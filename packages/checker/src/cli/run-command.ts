@@ -1,7 +1,7 @@
 /** `quorate-check run` runs one or several specs with a full report. */
 
 import { setImmediate as yieldToEvents } from "node:timers/promises";
-import { findRoot, readManifest, select } from "../catalog/catalog.ts";
+import { readManifest, selectIn } from "../catalog/catalog.ts";
 import type { Selection, SpecFiles } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
 import { cellSettings, gateSettings, modelSetting, readAssignments, setting } from "../catalog/settings.ts";
@@ -73,9 +73,9 @@ interface Planned {
 export async function runCommand(words: readonly string[], given: RunOptions): Promise<ExitCode> {
   const plain = openConsole(given.json === true);
   const signal = interruption();
-  const { specs: names, assignments } = separateWords(words, given.set ?? []);
+  const { specs: names, assignments } = separateWords(words, given.set ?? [], given.specs);
   const options = { ...given, set: assignments };
-  const selections = names.flatMap((word) => select(word, () => options.specs ?? findRoot(".")));
+  const selections = names.flatMap((word) => selectIn(options.specs, word));
   const settings: Planned[] = [];
   for (const selection of selections) {
     const spec = await loadSpec(selection.files);

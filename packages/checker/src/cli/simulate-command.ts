@@ -1,6 +1,6 @@
 /** `quorate-check simulate` makes random runs through a state space that no search ends. */
 
-import { findRoot, readManifest, select } from "../catalog/catalog.ts";
+import { readManifest, selectIn } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
 import { singleSetting } from "../catalog/settings.ts";
 import { commandLine } from "../report/command-line.ts";
@@ -34,11 +34,11 @@ export interface SimulateOptions extends PictureOptions {
 const MILLISECONDS_MAX = 60_000;
 
 export async function simulateCommand(words: readonly string[], given: SimulateOptions): Promise<ExitCode> {
-  const { specs: names, assignments } = separateWords(words, given.set ?? []);
+  const { specs: names, assignments } = separateWords(words, given.set ?? [], given.specs);
   const options = { ...given, set: assignments };
   const console = openConsole(options.json === true);
   const signal = interruption();
-  const selections = names.flatMap((word) => select(word, () => options.specs ?? findRoot(".")));
+  const selections = names.flatMap((word) => selectIn(options.specs, word));
   const [selection] = selections;
   if (selection === undefined || selections.length > 1) {
     const all = selections.map(({ files }) => files.name).join(", ");

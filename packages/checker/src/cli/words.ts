@@ -1,14 +1,17 @@
 import { isPath } from "../catalog/catalog.ts";
 import { EXIT, UserError } from "../exit.ts";
-import { quoted } from "../report/command-line.ts";
+import { commandLine, quoted } from "../report/command-line.ts";
 
 /**
  * Separates specs from assignments, since several assignments may follow one `--set`. A word `name=value` is an assignment; a
  * path of that form must begin with `./` or end in `.ts`.
+ *
+ * @param folder the folder of `--specs`
  */
 export function separateWords(
   words: readonly string[],
   set: readonly string[],
+  folder?: string,
 ): { readonly specs: readonly string[]; readonly assignments: readonly string[] } {
   const more = words.filter((word) => /^[A-Za-z_][\w-]*=/.test(word) && !isPath(word));
   const specs = words.filter((word) => !more.includes(word));
@@ -17,7 +20,7 @@ export function separateWords(
     throw new UserError(EXIT.usage, `${first} is not a spec; a parameter is given as --set ${quoted(first)}.`);
   }
   if (specs.length === 0) {
-    throw new UserError(EXIT.usage, "No spec is named. `npx quorate-check list` shows them.");
+    throw new UserError(EXIT.usage, `No spec is named. \`${commandLine(["list"], folder)}\` shows them.`);
   }
   return { specs, assignments: [...set, ...more] };
 }
