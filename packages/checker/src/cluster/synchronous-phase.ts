@@ -125,9 +125,16 @@ export class SynchronousPhase {
     this.#requests(sink, moments);
     const { clocks, forgeries } = this.#parts;
     forgeries.successors(sink, null, moments, (moment, outcome) => {
-      this.#takesTime = moment !== conditions || (clocks.mayHideTime(outcome) && !this.#isBusy());
-      return clocks.after(moment, outcome);
+      const next = clocks.after(moment, outcome);
+      const mayBeLater = clocks.mayHideTime(outcome) || !clocks.hasTimers(next);
+      this.#takesTime = moment !== conditions || (mayBeLater && this.#awaitsTimer(conditions));
+      return next;
     });
+  }
+
+  /** Whether a timeout may come next. Only then does anything else count as time: otherwise a fault would have to happen. */
+  #awaitsTimer(conditions: number): boolean {
+    return this.#parts.clocks.hasTimers(conditions) && !this.#isBusy();
   }
 
   /** The conditions in which something may happen that has no time of its own. No time passes while the cluster is busy. */
@@ -168,7 +175,10 @@ export class SynchronousPhase {
         // A crash sets no timer, so the time may as well pass after it. A write is made at once.
         for (const moment of type === "start" ? moments : [option.conditions]) {
           const next = clocks.after(moment, outcome);
-          this.#takesTime = type === "start" && moment !== conditions;
+          // Once the last timer is gone, time passes without a transition.
+          this.#takesTime = isCrash
+            ? !clocks.hasTimers(next) && this.#awaitsTimer(conditions)
+            : type === "start" && moment !== conditions;
           writer.emit(sink, node, ~option.happening, outcome, NONE, next, NONE, 0, option.action, option.detail);
         }
       }

@@ -41,6 +41,8 @@ export class Clocks {
   readonly #after = new PairMap();
   /** By conditions, see `momentsOfTimers`. */
   readonly #moments: (readonly number[] | undefined)[] = [];
+  /** By conditions. */
+  readonly #hasTimers: (boolean | undefined)[] = [];
 
   constructor(
     { timers, since = "sometime", phases = "any" }: Synchrony<Signature>,
@@ -59,6 +61,13 @@ export class Clocks {
   /** Whether the cluster is synchronous. */
   areRunning(conditions: number): boolean {
     return this.#timeLeft(conditions) !== null;
+  }
+
+  /** Whether any timer is running that will fire. */
+  hasTimers(conditions: number): boolean {
+    return (this.#hasTimers[conditions] ??= Object.values(this.#timeLeft(conditions) ?? {}).some(
+      (timers) => Object.keys(timers).length > 0,
+    ));
   }
 
   /** The conditions once it is: no faults are left, unless it always was. */

@@ -18,12 +18,16 @@ interface Scripted extends Signature {
 }
 type Options = Partial<ClusterOptions<Scripted, Record<never, never>>>;
 
+/** What bob sends to himself has a name of its own, so that a liar can't stand in for it. */
+const nameOf = ({ from, message }: { from: string; message: { type: string } }): string =>
+  from === "bob" ? `own ${message.type}` : message.type;
+
 const scripted: Protocol<Scripted> = {
   name: "scripted",
   initial: () => false,
   start: (script, durable) => ({ state: { durable, volatile: null }, effects: script["start"] ?? [] }),
   step(script, { durable }, input) {
-    const event = input.type === "timeout" ? input.timer : input.type === "receive" ? input.message.type : "";
+    const event = input.type === "timeout" ? input.timer : input.type === "receive" ? nameOf(input) : "";
     return { state: { durable: durable || event === "alarm", volatile: null }, effects: script[event] ?? [] };
   },
 };
@@ -58,7 +62,7 @@ describe.each(["any", "equal"] as const)("with phases %s", (phases) => {
   });
 
   test("but not by messages that leave it running", async () => {
-    const bob = { start: [set("alarm")], beat: [send("bob", "note")], note: [] };
+    const bob = { start: [set("alarm")], beat: [send("bob", "note")] };
     // Two in flight would stop time, and have no end.
     const constraint: Options["constraint"] = (s) => s.messages.length <= 1;
     expect(await alarm({ ada, bob }, { synchrony, faults, constraint })).toBe("holds");
@@ -77,4 +81,42 @@ describe.each(["any", "equal"] as const)("with phases %s", (phases) => {
     expect(await alarm(scripts, { ...options, fairness: { restart: "weak" } })).toBe("holds");
     expect(await alarm(scripts, { ...options, fairness: { timeout: "none" } })).toMatch(/nothing more has to happen/);
   });
+
+  test("a liar need not send anything", async () => {
+    const bob = { beat: [set("alarm")] };
+    expect(await alarm({ ada, bob }, { synchrony, faults })).toMatch(/nothing more has to happen/);
+  });
+
+  test("a liar may have the only timer cleared, and set again a step later", async () => {
+    const clear = { type: "clearTimer", timer: "alarm" } as const;
+    const bob = { start: [set("alarm")], beat: [clear, send("bob", "note")], "own note": [set("alarm")] };
+    const constraint: Options["constraint"] = (s) => s.messages.length <= 1;
+    expect(await alarm({ ada, bob }, { synchrony, faults, constraint })).toMatch(/may repeat for ever/);
+  });
+
+  test("a node without timers need not crash", async () => {
+    const eventually: Options["eventually"] = { fires: (s) => !s.node("bob").up };
+    const ending = await alarm({ bob: {} }, { synchrony, faults: { crashStop: 1 }, eventually });
+    expect(ending).toMatch(/nothing more has to happen/);
+  });
+
+  test("a node that is down need not restart", async () => {
+    const ending = await alarm({ bob: { start: [set("alarm")] } }, { synchrony, faults: { crashRecovery: 1 } });
+    expect(ending).toMatch(/nothing more has to happen/);
+  });
+
+  test("a node may crash again and again before its timer is due", async () => {
+    const options: Options = { synchrony, faults: { crashRecovery: "unlimited" }, fairness: { restart: "weak" } };
+    expect(await alarm({ bob: { start: [set("alarm")] } }, options)).toMatch(/may repeat for ever/);
+  });
+});
+
+test("a node that restarts again and again may set another one's timer in time", async () => {
+  const scripts = { ada: { start: [send("bob", "beat")] }, bob: { start: [set("alarm")], beat: [set("alarm")] } };
+  const ending = await alarm(scripts, {
+    synchrony: { timers: { alarm: 3 }, since: "start" },
+    faults: { crashRecovery: "unlimited", mayCrash: ["ada"] },
+    constraint: (s) => s.messages.length <= 1,
+  });
+  expect(ending).toMatch(/may repeat for ever/);
 });

@@ -362,6 +362,7 @@ export function naiveCluster(
     const isBusy = arrivals.length > 0 || ofNodes.some(({ action }) => action === "persist");
     const moments = isBusy ? [state] : later(state);
     const mustGoOn = owed("timeout", "") !== undefined;
+    const awaitsTimer = mustGoOn && !isBusy && hasTimers(state);
     const isEqual = options.synchrony?.phases === "equal";
     const due = (isBusy ? [] : moments).flatMap((then) =>
       Object.entries(then.timeLeft ?? {}).flatMap(([id, timers]) => {
@@ -393,11 +394,13 @@ export function naiveCluster(
       }),
       ...requests(then),
       ...forgeries(then).map((forgery, index) => {
-        const mayBeLater = isEqual && !isBusy && hasTimers(forgeries({ ...then, timeLeft: {} })[index]?.state);
-        return Object.assign(forgery, { takesTime: mustGoOn && (units > 0 || mayBeLater) });
+        const setsTimer = isEqual && hasTimers(forgeries({ ...then, timeLeft: {} })[index]?.state);
+        const mayBeLater = units > 0 || setsTimer || !hasTimers(forgery.state);
+        return Object.assign(forgery, { takesTime: awaitsTimer && mayBeLater });
       }),
     ]);
-    return [...arrivals, ...ofNodes, ...due, ...others];
+    const ends = ofNodes.map((end) => Object.assign(end, { takesTime: awaitsTimer && !hasTimers(end.state) }));
+    return [...arrivals, ...ends, ...due, ...others];
   };
 
   const changes = (before: State, after: State): boolean => encode(after) !== encode(before);
