@@ -50,8 +50,9 @@ export async function judgeAgain(
     return marked(result, []);
 
   const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {}, valency: {} };
+  const network = { ...options.network, consumes: true };
   const consumed = await search(
-    { kind: "cluster", options: { ...options, ...others, network: { ...options.network, consumes: true } } },
+    { kind: "cluster", options: { ...options, ...others, network }, original: options },
     { statesMax: CONSUMING_STATES_MAX, depthMax: 2 * result.depth + DEPTH_MORE },
   ).catch((error: unknown) => {
     // A constraint on messages may exclude all initial states there.

@@ -247,6 +247,8 @@ export interface ClusterOptions<S extends Signature, H extends { readonly [name:
 export interface Cluster {
   readonly kind: "cluster";
   readonly options: ClusterOptions<Signature, { readonly [name: string]: Plain }>;
+  /** If the checker has made it from a spec's cluster: that one's options. Its liars forge the same messages. */
+  readonly original?: Cluster["options"];
 }
 
 const protocol: Check = (value, place) => {

@@ -2,9 +2,10 @@
 
 import { nodeId } from "@quorate/core";
 import type { Input, Protocol, Signature } from "@quorate/core";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { run } from "../run.ts";
 import { cluster } from "./cluster.ts";
-import type { ClusterOptions } from "./cluster.ts";
+import type { Cluster, ClusterOptions } from "./cluster.ts";
 import { forgedMessages } from "./forged-messages.ts";
 
 interface Counting extends Signature {
@@ -13,11 +14,12 @@ interface Counting extends Signature {
   readonly volatile: number;
 }
 
-/** The types that eve may forge, if ada answers each of three requests with a message to bob, who ignores it. */
-function forged(
-  typeFor: (requests: number, written: number) => string,
-  options: Partial<ClusterOptions<Counting, Record<never, never>>>,
-): readonly string[] {
+const SPOILT = -1;
+
+type Options = Partial<ClusterOptions<Counting, Record<never, never>>>;
+
+/** Ada answers each of three requests with a message to bob, who only minds a commit from eve, the liar. */
+function answering(typeFor: (requests: number, written: number) => string, options: Options): Cluster {
   const protocol: Protocol<Counting> = {
     name: "counting",
     initial: () => 0,
@@ -25,6 +27,9 @@ function forged(
     step(_, state, input: Input<Counting>) {
       const { durable, volatile } = state;
       if (input.type === "persisted") return { state: { durable, volatile: input.durable }, effects: [] };
+      if (input.type === "receive" && input.from === "eve" && input.message.type === "commit") {
+        return { state: { durable: SPOILT, volatile }, effects: [] };
+      }
       if (input.type !== "request") return { state, effects: [] };
       const message = { type: typeFor(durable, volatile) };
       return {
@@ -34,13 +39,17 @@ function forged(
     },
   };
   const node = { protocol, config: null };
-  const subject = cluster<Counting, Record<never, never>>({
+  return cluster<Counting, Record<never, never>>({
     nodes: { ada: node, bob: node, eve: node },
     clients: { client: { to: [nodeId("ada")], requests: [{ type: "go" }, { type: "go" }, { type: "go" }] } },
     faults: { byzantine: ["eve"] },
     ...options,
   });
-  return [...new Set(forgedMessages(subject).map(({ message }) => message.type))].sort();
+}
+
+/** The types of messages that eve may forge. */
+function forged(...given: Parameters<typeof answering>): readonly string[] {
+  return [...new Set(forgedMessages(answering(...given)).map(({ message }) => message.type))].sort();
 }
 
 test("a message that is sent while the disk lags", () => {
@@ -49,9 +58,25 @@ test("a message that is sent while the disk lags", () => {
   expect(forged(typeFor, { persistence: "asynchronous" })).toEqual(["busy", "hello"]);
 });
 
-test("a message that the constraint only allows once earlier ones are consumed", () => {
+describe("a message that the constraint only allows once earlier ones are consumed", () => {
   const typeFor = (requests: number): string => (requests < 2 ? "hello" : "commit");
-  const constraint = (s: { readonly messages: { readonly length: number } }): boolean => s.messages.length <= 1;
-  expect(forged(typeFor, { constraint })).toEqual(["hello"]);
-  expect(forged(typeFor, { constraint, network: { consumes: true } })).toEqual(["commit", "hello"]);
+  const constraint: Options["constraint"] = (s) => s.messages.length <= 1;
+
+  test("is forged if they are", () => {
+    expect(forged(typeFor, { constraint })).toEqual(["hello"]);
+    expect(forged(typeFor, { constraint, network: { consumes: true } })).toEqual(["commit", "hello"]);
+  });
+
+  test("is not forged in the second search, which would blame a message that comes again", async () => {
+    const options: Options = { constraint, alwaysPossible: { isClean: (s) => s.node("bob").disk !== SPOILT } };
+    expect((await run(answering(typeFor, options))).verdict).toBe("holds");
+    expect((await run(answering(typeFor, { ...options, network: { consumes: true } }))).verdict).toBe("violated");
+  });
+});
+
+test("a step that does not return is named", () => {
+  const endless = (): never => {
+    for (;;);
+  };
+  expect(() => forgedMessages(answering(endless, {}), 500)).toThrow(/has not returned for 0.5 s/);
 });

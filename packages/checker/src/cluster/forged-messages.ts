@@ -8,11 +8,13 @@
 
 import { nodeId } from "@quorate/core";
 import type { NodeId, Plain, Signature } from "@quorate/core";
+import { CALL_MILLISECONDS_MAX, latenessOf } from "../call-timeout.ts";
 import type { System } from "../engine/system.ts";
 import { enter, successorsOf } from "../trace/trace.ts";
 import type { Successor } from "../trace/trace.ts";
 import { encode } from "../values/encode.ts";
 import { Hasher } from "../values/hash.ts";
+import { lastCall } from "../values/purity.ts";
 import { liarsOf } from "./cluster.ts";
 import type { Cluster, Envelope } from "./cluster.ts";
 import { ClusterSystem } from "./system.ts";
@@ -31,17 +33,25 @@ const EXPANDED_MAX = 3_000;
  */
 const WORDS_MAX = 2_000_000;
 
+/** Shorter turns cost time, see `returnsWithin`. */
+const TURN_MILLISECONDS = 200;
+
 /**
  * All messages that may be forged in a cluster, each with the name that it pretends to come from and its receiver.
  *
- * @throws TypeError if there are too many
+ * @param callMilliseconds the time that one call of a function may take
+ * @throws TypeError if there are too many, or if a function does not return
  */
-export function forgedMessages({ options }: Cluster): readonly Envelope<Signature>[] {
+export function forgedMessages(
+  cluster: Cluster,
+  callMilliseconds: number = CALL_MILLISECONDS_MAX,
+): readonly Envelope<Signature>[] {
+  const options = cluster.original ?? cluster.options;
   const liars = liarsOf(options);
   if (liars.length === 0) return [];
   const { byzantine = [] } = options.faults ?? {};
   const nodes = Object.keys(options.nodes).map(nodeId);
-  const messages = recombined(variantsOf(options).flatMap(messagesWithoutFaults));
+  const messages = recombined(variantsOf(options).flatMap((one) => messagesWithoutFaults(one, callMilliseconds)));
   const isCut = (from: NodeId, to: NodeId): boolean =>
     options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) === true;
   return liars.flatMap((from) =>
@@ -70,11 +80,11 @@ function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] 
   ];
 }
 
-/**
- * The messages that the nodes of a cluster send if all of them are correct. States with something new in them, such as a message, are expanded
- * first: few of them lead to nearly all messages.
- */
-function messagesWithoutFaults({ network, ...options }: Cluster["options"]): readonly Message[] {
+/** The messages that the nodes of a cluster send if all of them are correct. */
+function messagesWithoutFaults(
+  { network, ...options }: Cluster["options"],
+  callMilliseconds: number,
+): readonly Message[] {
   const { nodes, clients = {}, observers = {}, timeouts = "unlimited", synchrony, constraint } = options;
   const { persistence = "synchronous" } = options;
   const { order = "none", cut = [], consumes = false } = network ?? {};
@@ -96,6 +106,29 @@ function messagesWithoutFaults({ network, ...options }: Cluster["options"]): rea
     },
     new Hasher(0),
   );
+  finish(expansions(system), callMilliseconds);
+  const sent = new Map(system.outcomes.envelopes.values.map(({ message }) => [encode(message), message] as const));
+  return [...sent.values()];
+}
+
+/** Takes all steps, in turns that can be stopped. @throws TypeError if a function of the spec does not return */
+function finish(steps: Iterator<void>, callMilliseconds: number): void {
+  let isDone = false;
+  const turn = (): void => {
+    const end = performance.now() + TURN_MILLISECONDS;
+    do isDone = steps.next().done === true;
+    while (!isDone && performance.now() < end);
+  };
+  const blame = (): string => `${lastCall.name} has not returned for ${callMilliseconds / 1000} s`;
+  const hasMore = (): boolean => !isDone;
+  while (hasMore()) {
+    const late = latenessOf(callMilliseconds, turn, blame);
+    if (late !== null) throw new TypeError(late);
+  }
+}
+
+/** Expands states, one in each step. Those with something new in them, such as a message, are first: few lead to nearly all messages. */
+function* expansions(system: ClusterSystem): Generator<void, void> {
   const seen = new SeenParts(system);
   const news: Successor[] = [];
   const others: Successor[] = [];
@@ -115,9 +148,8 @@ function messagesWithoutFaults({ network, ...options }: Cluster["options"]): rea
     Object.assign(system.to, { words: state.words, at: 0, length: state.length });
     if (system.constraint?.test() === false) continue;
     for (const next of successorsIfAny(system, state)) if (!found.has(`${next.lo} ${next.hi}`)) look(next);
+    yield;
   }
-  const sent = new Map(system.outcomes.envelopes.values.map(({ message }) => [encode(message), message] as const));
-  return [...sent.values()];
 }
 
 /** The number of messages in the queues of fifo links, each of which is a single word of the state. */

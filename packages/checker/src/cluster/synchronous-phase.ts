@@ -124,15 +124,15 @@ export class SynchronousPhase {
     this.#takesTime = false;
     this.#requests(sink, moments);
     const { clocks, forgeries } = this.#parts;
-    forgeries.successors(sink, null, moments, (moment, outcome) => {
-      const next = clocks.after(moment, outcome);
-      const mayBeLater = clocks.mayHideTime(outcome) || !clocks.hasTimers(next);
-      this.#takesTime = moment !== conditions || (mayBeLater && this.#awaitsTimer(conditions));
-      return next;
+    if (!forgeries.arePossible) return;
+    // A liar is not in step with any timer, whatever the phases.
+    forgeries.successors(sink, null, this.#isBusy() ? moments : clocks.allMoments(conditions), (moment, outcome) => {
+      this.#takesTime = moment !== conditions;
+      return clocks.after(moment, outcome);
     });
   }
 
-  /** Whether a timeout may come next. Only then does anything else count as time: otherwise a fault would have to happen. */
+  /** Whether a timeout may come next. Only then does a crash count as time: otherwise it would have to happen. */
   #awaitsTimer(conditions: number): boolean {
     return this.#parts.clocks.hasTimers(conditions) && !this.#isBusy();
   }

@@ -39,7 +39,7 @@ export class Clocks {
   readonly #changeByOutcome = new IdMap();
   /** (conditions, change) to the conditions after it. */
   readonly #after = new PairMap();
-  /** By conditions, see `momentsOfTimers`. */
+  /** By conditions, see `allMoments`. */
   readonly #moments: (readonly number[] | undefined)[] = [];
   /** By conditions. */
   readonly #hasTimers: (boolean | undefined)[] = [];
@@ -100,29 +100,22 @@ export class Clocks {
 
   /** The conditions at each moment at which a timer may fire next. If all times are known, there is only one. */
   momentsOfTimers(conditions: number): readonly number[] {
-    return (this.#moments[conditions] ??=
-      this.#phases === "equal" ? [this.#later(conditions, this.#deadline(conditions))] : this.#momentsFrom(conditions));
+    return this.#phases === "equal"
+      ? [this.#later(conditions, this.#deadline(conditions))]
+      : this.allMoments(conditions);
   }
 
-  /** The same for what has no time of its own: requests, restarts and forged messages. */
+  /** The same for what has no time of its own: requests and restarts. */
   momentsOfOthers(conditions: number): readonly number[] {
-    return this.#phases === "equal" ? [conditions] : this.momentsOfTimers(conditions);
-  }
-
-  /**
-   * With equal phases a forged message only comes when a timer fires. If it sets a timer, it also stands for one that comes later,
-   * just in time to keep that timer from firing.
-   */
-  mayHideTime(outcome: number): boolean {
-    if (this.#phases !== "equal") return false;
-    const steps = this.#changes.value(this.#changeOf(outcome))?.steps ?? [];
-    return steps.some(({ type, timer }) => type === "setTimer" && this.#lengths[timer] !== undefined);
+    return this.#phases === "equal" ? [conditions] : this.allMoments(conditions);
   }
 
   /** The conditions at each moment from now until the next timer has to fire. */
-  #momentsFrom(conditions: number): readonly number[] {
-    const length = this.#deadline(conditions) / this.#unit + 1;
-    return Array.from({ length }, (_, step) => this.#later(conditions, step * this.#unit));
+  allMoments(conditions: number): readonly number[] {
+    return (this.#moments[conditions] ??= Array.from(
+      { length: this.#deadline(conditions) / this.#unit + 1 },
+      (_, step) => this.#later(conditions, step * this.#unit),
+    ));
   }
 
   /** The timers that may fire at one of these moments. */

@@ -94,6 +94,22 @@ describe.each(["any", "equal"] as const)("with phases %s", (phases) => {
     expect(await alarm({ ada, bob }, { synchrony, faults, constraint })).toMatch(/may repeat for ever/);
   });
 
+  test("a liar keeps a timer from firing through a correct node", async () => {
+    const scripts = {
+      ada: { start: [send("cyn", "go")] },
+      bob: { start: [set("alarm")], beat: [set("alarm")] },
+      cyn: { go: [send("bob", "beat")] },
+    };
+    const network: Options["network"] = { order: "fifo", cut: [["ada", "bob"]] };
+    const options: Options = { synchrony, faults, network, constraint: (s) => s.messages.length <= 1 };
+    expect(await alarm(scripts, options)).toMatch(/may repeat for ever/);
+  });
+
+  test("a liar that sets one timer does not hold up another", async () => {
+    const scripts = { ada: { start: [send("cyn", "go")] }, bob: { start: [set("alarm")] }, cyn: { go: [set("tick")] } };
+    expect(await alarm(scripts, { synchrony, faults })).toBe("holds");
+  });
+
   test("a node without timers need not crash", async () => {
     const eventually: Options["eventually"] = { fires: (s) => !s.node("bob").up };
     const ending = await alarm({ bob: {} }, { synchrony, faults: { crashStop: 1 }, eventually });

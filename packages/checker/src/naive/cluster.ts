@@ -393,14 +393,12 @@ export function naiveCluster(
           : [];
       }),
       ...requests(then),
-      ...forgeries(then).map((forgery, index) => {
-        const setsTimer = isEqual && hasTimers(forgeries({ ...then, timeLeft: {} })[index]?.state);
-        const mayBeLater = units > 0 || setsTimer || !hasTimers(forgery.state);
-        return Object.assign(forgery, { takesTime: awaitsTimer && mayBeLater });
-      }),
     ]);
+    const lies = moments.flatMap((then, units) =>
+      forgeries(then).map((forgery) => Object.assign(forgery, { takesTime: mustGoOn && units > 0 })),
+    );
     const ends = ofNodes.map((end) => Object.assign(end, { takesTime: awaitsTimer && !hasTimers(end.state) }));
-    return [...arrivals, ...ends, ...due, ...others];
+    return [...arrivals, ...ends, ...due, ...others, ...lies];
   };
 
   const changes = (before: State, after: State): boolean => encode(after) !== encode(before);
