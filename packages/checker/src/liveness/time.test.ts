@@ -1,48 +1,16 @@
 /** In a synchronous cluster time has to pass, and a timer fires unless it is set again; worked out by hand. */
 
-import { nodeId } from "@quorate/core";
-import type { Effect, Protocol, Signature } from "@quorate/core";
 import { describe, expect, test } from "vitest";
-import { cluster } from "../cluster/cluster.ts";
-import type { ClusterOptions } from "../cluster/cluster.ts";
 import { violationText } from "../report/text.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
+import { clear, scriptedCluster, send, set } from "../testing/scripted.ts";
+import type { ScriptedOptions as Options, Scripts } from "../testing/scripted.ts";
 import { replay } from "../trace/replay.ts";
 
-interface Scripted extends Signature {
-  /** The node's effects when it starts, and after each timer or message. */
-  readonly config: { readonly [event: string]: readonly Effect<Scripted>[] };
-  /** Whether its timer `alarm` has fired. */
-  readonly durable: boolean;
-}
-type Options = Partial<ClusterOptions<Scripted, Record<never, never>>>;
-
-/** What bob sends to himself has a name of its own, so that a liar can't stand in for it. */
-const nameOf = ({ from, message }: { from: string; message: { type: string } }): string =>
-  from === "bob" ? `own ${message.type}` : message.type;
-
-const scripted: Protocol<Scripted> = {
-  name: "scripted",
-  initial: () => false,
-  start: (script, durable) => ({ state: { durable, volatile: null }, effects: script["start"] ?? [] }),
-  step(script, { durable }, input) {
-    const event = input.type === "timeout" ? input.timer : input.type === "receive" ? nameOf(input) : "";
-    return { state: { durable: durable || event === "alarm", volatile: null }, effects: script[event] ?? [] };
-  },
-};
-
-const set = (timer: string) => ({ type: "setTimer", timer }) as const;
-const send = (to: string, type: string) => ({ type: "send", to: nodeId(to), message: { type }, after: "now" }) as const;
-
 /** Whether bob's alarm fires in the end; if not, the report's last sentence. */
-async function alarm(scripts: { readonly [node: string]: Scripted["config"] }, options: Options): Promise<string> {
-  const subject = cluster<Scripted, Record<never, never>>({
-    nodes: Object.fromEntries(Object.entries(scripts).map(([id, config]) => [id, { protocol: scripted, config }])),
-    network: { order: "fifo" },
-    eventually: { fires: (s) => s.node("bob").disk },
-    ...options,
-  });
+async function alarm(scripts: Scripts, options: Options): Promise<string> {
+  const subject = scriptedCluster(scripts, options);
   const [property] = (await run(subject)).properties;
   if (property === undefined || property.trace === null) return property?.verdict ?? "";
   expect(replay(systemOf(subject), property.trace, { property: "fires", kind: "eventually" }).verdict).toBe("violated");
@@ -88,8 +56,7 @@ describe.each(["any", "equal"] as const)("with phases %s", (phases) => {
   });
 
   test("a liar may have the only timer cleared, and set again a step later", async () => {
-    const clear = { type: "clearTimer", timer: "alarm" } as const;
-    const bob = { start: [set("alarm")], beat: [clear, send("bob", "note")], "own note": [set("alarm")] };
+    const bob = { start: [set("alarm")], beat: [clear("alarm"), send("bob", "note")], "own note": [set("alarm")] };
     const constraint: Options["constraint"] = (s) => s.messages.length <= 1;
     expect(await alarm({ ada, bob }, { synchrony, faults, constraint })).toMatch(/may repeat for ever/);
   });
