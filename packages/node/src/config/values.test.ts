@@ -13,8 +13,9 @@ test.each(["500", "99ms", "0", "-5s", ""])("%j is refused as a time, with the ri
   expect(messages).toEqual(["a time such as 5s or 10m, at least 100ms"]);
 });
 
-test("an allowed host name can't be an address with a zone", () => {
+test("an allowed host name can't be an address with a zone, or a whole domain", () => {
   const { schema } = FLAGS["peer-cert-allowed-hostname"];
   expect(["", "fe80::1", "peer.test"].map((text) => schema.parse(text))).toEqual([null, "fe80::1", "peer.test"]);
   expect(schema.safeParse("fe80::1%lo").error?.message).toContain("an IP address without a zone");
+  expect(schema.safeParse(".x.test").error?.message).toContain("does not begin with a dot");
 });

@@ -31,7 +31,7 @@ export const optional: Value<string | null> = value((text) => ({ value: text ===
 export const certifiedHost: Value<string | null> = value((text) =>
   canBeCertified(text)
     ? { value: text === "" ? null : text }
-    : { expected: "a host name, or an IP address without a zone (%), since certificates contain none" },
+    : { expected: "a host name that does not begin with a dot, or an IP address without a zone (%)" },
 );
 
 export const flag: Value<boolean> = value((text) => {

@@ -28,6 +28,18 @@ export function hasSigned(ca: X509Certificate, certificate: X509Certificate): bo
   return certificate.checkIssued(ca) && certificate.verify(ca.publicKey);
 }
 
-export function subjectOf({ subject }: X509Certificate): string {
-  return subject.replaceAll("\n", ", ");
+/** A certificate without a subject has only alternative names. */
+export function subjectOf({ subject, subjectAltName }: X509Certificate): string {
+  return inLine(subject) ?? subjectAltName ?? NO_NAME;
+}
+
+export function issuerOf({ issuer }: X509Certificate): string {
+  return inLine(issuer) ?? NO_NAME;
+}
+
+const NO_NAME = "(no name)";
+
+/** Despite its type, an empty name is undefined in Node. */
+function inLine(name: string | undefined): string | undefined {
+  return name?.replaceAll("\n", ", ");
 }

@@ -14,10 +14,23 @@ export type Expiry = {
 export function firstToExpire({ cert, ca }: Pick<TlsIdentity, "cert" | "ca">): Expiry {
   const trusted = certificatesIn(ca ?? "");
   const inFile = certificatesIn(cert);
-  return [
-    ...inFile.map((one, index) => expiryOf(one, index === 0 ? "own" : "chain")),
-    ...inFile.flatMap((one) => trustedAbove(one, trusted)),
-  ].reduce((first, other) => (other.end < first.end ? other : first));
+  return inFile
+    .slice(0, 1)
+    .flatMap((own) => [expiryOf(own, "own"), ...above(own, trusted, inFile.slice(1))])
+    .reduce((first, other) => (other.end < first.end ? other : first));
+}
+
+/** As in OpenSSL, the rest of the chain does not count once a trusted CA is reached. */
+function above(
+  certificate: X509Certificate,
+  trusted: readonly X509Certificate[],
+  chain: readonly X509Certificate[],
+): readonly Expiry[] {
+  const found = trustedAbove(certificate, trusted);
+  const issuer = chain.find((ca) => hasSigned(ca, certificate));
+  if (found.length > 0 || issuer === undefined) return found;
+  const rest = chain.filter((ca) => ca !== issuer);
+  return [expiryOf(issuer, "chain"), ...above(issuer, trusted, rest)];
 }
 
 /** If a CA is there both before and after its renewal, the later one counts. */

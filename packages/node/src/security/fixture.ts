@@ -1,5 +1,6 @@
 /** Certificates for tests: a CA, and certificates that it signs. */
 
+import { createPublicKey } from "node:crypto";
 import { once } from "node:events";
 import { mkdtempSync, writeFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
@@ -17,7 +18,8 @@ const DAY_MS = 24 * 60 * 60 * 1000;
 export type Pair = { readonly cert: string; readonly key: string };
 
 export type Wishes = {
-  readonly name?: string;
+  /** Null for a certificate without a subject. */
+  readonly name?: string | null;
   readonly ca?: Pair;
   readonly notBefore?: Date;
   readonly notAfter?: Date;
@@ -30,10 +32,10 @@ export type Wishes = {
   readonly onlyUsage?: "serverAuth" | "clientAuth";
 };
 
-/** With `ca`, an intermediate CA. */
+/** With `ca`, an intermediate CA. With `keyOf`, it has the key of that one. */
 export async function makeCa(
   name = "Test CA",
-  { ca, notBefore, notAfter }: Pick<Wishes, "ca" | "notBefore" | "notAfter"> = {},
+  { ca, notBefore, notAfter, keyOf }: Pick<Wishes, "ca" | "notBefore" | "notAfter"> & { readonly keyOf?: Pair } = {},
 ): Promise<Pair> {
   const { cert, private: key } = await generate([{ name: "commonName", value: name }], {
     keyType: "ec",
@@ -41,12 +43,17 @@ export async function makeCa(
     ...(notBefore === undefined ? {} : { notBeforeDate: notBefore }),
     ...(notAfter === undefined ? {} : { notAfterDate: notAfter }),
     ...(ca === undefined ? {} : { ca }),
+    ...(keyOf === undefined ? {} : { keyPair: { privateKey: keyOf.key, publicKey: publicKeyOf(keyOf) } }),
     extensions: [
       { name: "basicConstraints", cA: true, critical: true },
       { name: "keyUsage", keyCertSign: true, cRLSign: true, critical: true },
     ],
   });
   return { cert, key };
+}
+
+function publicKeyOf({ key }: Pair): string {
+  return createPublicKey(key).export({ type: "spki", format: "pem" }).toString();
 }
 
 export async function makePair({
@@ -59,7 +66,7 @@ export async function makePair({
   hasOnlyAddress = false,
   onlyUsage,
 }: Wishes = {}): Promise<Pair> {
-  const { cert, private: key } = await generate([{ name: "commonName", value: name }], {
+  const { cert, private: key } = await generate(name === null ? [] : [{ name: "commonName", value: name }], {
     keyType: "ec",
     algorithm: "sha256",
     notBeforeDate: notBefore ?? new Date(Date.now() - DAY_MS),

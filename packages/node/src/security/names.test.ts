@@ -1,6 +1,7 @@
-import { expect, test } from "vitest";
+import type { TLSSocket } from "node:tls";
+import { describe, expect, test } from "vitest";
 import { faultOf, makeCa, makePair, tlsOf } from "./fixture.ts";
-import { ownTrustFault } from "./names.ts";
+import { ownTrustFault, trustFault } from "./names.ts";
 
 const ca = await makeCa();
 const good = tlsOf(await makePair({ ca }), ca);
@@ -62,4 +63,37 @@ test.each([
 
 test.each(["fe80::1%lo", "a\0b"])("no certificate is valid for %j, which OpenSSL can't read", (allowedHostname) => {
   expect(ownTrustFault({ ...good, allowedHostname })).toContain("is not valid for the allowed host name");
+});
+
+test.each([
+  ["peer.x.test.", true],
+  [".x.test", false],
+])("whether the allowed host name %s matches peer.x.test is as in etcd", async (allowedHostname, isAccepted) => {
+  const fault = ownTrustFault(tlsOf(await makePair({ ca, host: "peer.x.test" }), ca, { allowedHostname }));
+  expect(fault === null).toBe(isAccepted);
+});
+
+describe("a certificate without a subject", async () => {
+  const nameless = tlsOf(await makePair({ ca, name: null }), ca);
+
+  test("is accepted, unless a common name is required", async () => {
+    expect([await faultOf(good, nameless), ownTrustFault(nameless)]).toEqual([null, null]);
+    expect(ownTrustFault({ ...nameless, allowedCommonName: "member" })).toContain("allowed common name: DNS:localhost");
+  });
+
+  test("is refused by its other names if it is not trusted", async () => {
+    const stranger = tlsOf(await makePair({ name: null }), ca);
+    expect(await faultOf(good, stranger)).toMatch(
+      /^the certificate of DNS:localhost, .* is not signed by a trusted CA/,
+    );
+    expect(ownTrustFault(stranger)).toContain("its issuer is (no name)");
+  });
+});
+
+test("an error in reading a certificate only refuses its connection", () => {
+  const getPeerX509Certificate = (): never => {
+    throw new Error("bad name");
+  };
+  const socket = { authorized: true, getPeerX509Certificate } as unknown as TLSSocket;
+  expect(trustFault(socket)).toBe("the certificate can't be read: Error: bad name");
 });

@@ -9,7 +9,7 @@ import type { X509CheckOptions } from "node:crypto";
 import { isIP } from "node:net";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { certificatesIn, hasSigned, subjectOf } from "./bundle.ts";
+import { certificatesIn, hasSigned, issuerOf, subjectOf } from "./bundle.ts";
 import type { TlsIdentity } from "./tls.ts";
 
 const LACKS_ROOT = "can't be checked, since the file of trusted CAs lacks the root above the signing CA";
@@ -19,6 +19,9 @@ const NOT_FOR_SERVERS = "may not be used to listen, which needs the key usage se
 
 /** Only alternative names count, and a wildcard must be a whole label. */
 const AS_IN_ETCD: X509CheckOptions = { subject: "never", partialWildcards: false };
+
+/** It only says that a name is complete, and certificates don't have it. */
+const FINAL_DOT = /(?<=.)\.$/;
 
 /** The identifiers of extended key usages. */
 const SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
@@ -41,13 +44,24 @@ const DATE_REASONS: ReadonlyMap<string, string> = new Map([
  * recognize repeats by it.
  */
 export function trustFault(socket: TLSSocket): string | null {
-  const certificate = socket.getPeerX509Certificate();
-  if (certificate === undefined) return "a certificate is required, but there is none";
-  if (socket.authorized) return null;
-  // Declared as an error, but in fact OpenSSL's code.
-  const code = String(socket.authorizationError);
-  const reason = dateReason(certificate, code) ?? TRUST_REASONS.get(code) ?? `is not signed by a trusted CA (${code})`;
-  return `the certificate of ${subjectOf(certificate)} ${reason}`;
+  return faultIn(socket, (certificate) => {
+    if (socket.authorized) return null;
+    // Declared as an error, but in fact OpenSSL's code.
+    const code = String(socket.authorizationError);
+    const reason =
+      dateReason(certificate, code) ?? TRUST_REASONS.get(code) ?? `is not signed by a trusted CA (${code})`;
+    return `the certificate of ${subjectOf(certificate)} ${reason}`;
+  });
+}
+
+/** Checks the other side's certificate. Anybody can send one, so an error in reading it must only refuse that connection. */
+function faultIn(socket: TLSSocket, check: (certificate: X509Certificate) => string | null): string | null {
+  try {
+    const certificate = socket.getPeerX509Certificate();
+    return certificate === undefined ? "a certificate is required, but there is none" : check(certificate);
+  } catch (error) {
+    return `the certificate can't be read: ${String(error)}`;
+  }
 }
 
 /** Null if the code is not about dates. It does not say which certificate of the chain is meant. */
@@ -68,9 +82,7 @@ function dateReason({ validFrom, validTo }: X509Certificate, code: string): stri
 export function nameFault(socket: Socket, tls: TlsIdentity | null): string | null {
   if (tls === null || !(socket instanceof TLSSocket) || (tls.allowedCommonName ?? tls.allowedHostname) === null)
     return null;
-  const certificate = socket.getPeerX509Certificate();
-  if (certificate === undefined) return "a certificate is required, but there is none";
-  return allowedNameFault(certificate, tls);
+  return faultIn(socket, (certificate) => allowedNameFault(certificate, tls));
 }
 
 function allowedNameFault(certificate: X509Certificate, tls: TlsIdentity): string | null {
@@ -93,11 +105,11 @@ function allowedNameFault(certificate: X509Certificate, tls: TlsIdentity): strin
 export function memberFault(socket: Socket, tls: TlsIdentity | null, urls: readonly string[]): string | null {
   if (tls === null || !tls.clientCertAuth || !(socket instanceof TLSSocket)) return null;
   if ((tls.allowedCommonName ?? tls.allowedHostname) !== null) return null;
-  const certificate = socket.getPeerX509Certificate();
-  if (certificate === undefined) return "a certificate is required, but there is none";
   const hosts = urls.filter((url) => URL.canParse(url)).map(hostOf);
-  if (hosts.some((host) => isFor(certificate, host))) return null;
-  return `the certificate is for ${namesOf(certificate)}, but this member is at ${hosts.join(", ")}`;
+  return faultIn(socket, (certificate) => {
+    if (hosts.some((host) => isFor(certificate, host))) return null;
+    return `the certificate is for ${namesOf(certificate)}, but this member is at ${hosts.join(", ")}`;
+  });
 }
 
 /** Why others can't connect to this member at its `urls`, which its certificate has to be valid for; null if they can. */
@@ -116,7 +128,7 @@ export function ownTrustFault(tls: TlsIdentity): string | null {
   const trusted = certificatesIn(tls.ca ?? "");
   if (tls.ca === null || leadsToRoot(trusted, certificate, chain))
     return usageFault(certificate, tls) ?? allowedNameFault(certificate, tls);
-  const issuer = certificate.issuer.replaceAll("\n", ", ");
+  const issuer = issuerOf(certificate);
   const isSigned = [certificate, ...chain].some((one) => trusted.some((ca) => hasSigned(ca, one)));
   const reason = isSigned ? LACKS_ROOT : "is not signed by a CA that this member trusts";
   return `the certificate ${reason}: its issuer is ${issuer}`;
@@ -158,12 +170,15 @@ function isRoot({ subject, issuer }: X509Certificate): boolean {
 /** By default, names count as they do when TLS connects to `host`. */
 function isFor(certificate: X509Certificate, host: string, rules: X509CheckOptions = {}): boolean {
   if (!canBeCertified(host)) return false;
-  return (isIP(host) === 0 ? certificate.checkHost(host, rules) : certificate.checkIP(host)) !== undefined;
+  return (
+    (isIP(host) === 0 ? certificate.checkHost(host.replace(FINAL_DOT, ""), rules) : certificate.checkIP(host)) !==
+    undefined
+  );
 }
 
-/** False for an IPv6 address with a zone, and for a name with a null character. OpenSSL fails on these. */
+/** OpenSSL fails on an IPv6 address with a zone and on a null character, and takes a leading dot for all names below a domain. */
 export function canBeCertified(host: string): boolean {
-  return !host.includes(isIP(host) === 0 ? "\0" : "%");
+  return !host.startsWith(".") && !host.includes(isIP(host) === 0 ? "\0" : "%");
 }
 
 /** An IPv6 address has brackets only within a URL. */

@@ -188,3 +188,11 @@ test("a chain to the trusted CA gives no warning, nor does another CA on the por
   expect(await warningsFor({ cert: `${cert}\n${mid.cert}`, key }, URLS, { allowedCommonName: "member" })).toEqual([]);
   expect(await warningsFor(foreign)).toEqual([]);
 });
+
+test("an old root that has signed the trusted one too may expire", async () => {
+  const old = await makeCa("Old", PAST);
+  const cross = await makeCa("Test CA", { ca: old, keyOf: ca, ...PAST });
+  const cert = `${pair.cert}\n${cross.cert}`;
+  expect(firstToExpire({ cert, ca: `${old.cert}\n${ca.cert}` }).role).toBe("own");
+  expect(firstToExpire({ cert, ca: old.cert }).role).not.toBe("own");
+});
