@@ -5,14 +5,14 @@
  * Source: etcd, `client/v3/concurrency`.
  */
 
-import { setTimeout } from "node:timers/promises";
+import { setImmediate, setTimeout } from "node:timers/promises";
 import { leaseTtlOf, range, revisionOf } from "../store/index.ts";
 import type { Bytes, Compare, KeyRange, KeyValue, LeaseId, PutOp, RangeOp, TxnOp } from "../store/types.ts";
 import { fail, MEMBER_FAULTS } from "./errors.ts";
 import { randomLeaseId } from "./lease-ids.ts";
 import { resultOf } from "./member.ts";
 import type { ApiMember } from "./member.ts";
-import { CODE } from "./status.ts";
+import { CANCELLED } from "./status.ts";
 import type { UnaryContext } from "./transport/transport.ts";
 import { onChangeOf } from "./watch/changes.ts";
 import type { WatchHub } from "./watch/hub.ts";
@@ -55,6 +55,9 @@ export class Contenders {
     };
     // This also holds for a missing key.
     const isUnchanged = modified(key, "less", revisionOf(this.#member.backend.store()) + 1);
+    // A request that was held up on its way comes together with its cancellation, which takes effect a moment later.
+    await setImmediate();
+    if (client.isOver) fail(CANCELLED);
     const [, written] = await putIf(isUnchanged, [{ ...putOf(key, "", lease), ignoreValue: true }]);
     if (written === null) throw new Error("A key that was just written is missing.");
     for (let seen = written; seen.value !== value && !client.isOver;) {
@@ -77,8 +80,11 @@ export class Contenders {
   firstAsElected(): KeyValue | null {
     const leader = this.first();
     if (leader === null || leader.createRevision === leader.modRevision) return leader;
-    const then = this.#find({ ...FIRST, ...this.#keys, revision: leader.createRevision });
-    return then?.key === leader.key ? then : leader;
+    const revision = leader.createRevision;
+    // Counting only goes through the changes since then. A search would go through all past contenders.
+    const all = range(this.#member.backend.store(), { ...COUNT, ...this.#keys, revision });
+    if (!all.ok || all.value.count !== 1) return leader;
+    return this.#find({ ...FIRST, key: leader.key, rangeEnd: "", revision }) ?? leader;
   }
 
   /**
@@ -110,7 +116,7 @@ export class Contenders {
       hasWaited = true;
     }
     await member.propose(this.#leaving(joined), 0);
-    return fail(member.isStopping ? MEMBER_FAULTS.stopped : { code: CODE.cancelled, message: "context canceled" });
+    return fail(member.isStopping ? MEMBER_FAULTS.stopped : CANCELLED);
   }
 
   /** Resolves with false, after a pause, if no leader confirms what this member knows. */
@@ -169,6 +175,8 @@ const FIRST = {
   minCreateRevision: 0,
   maxCreateRevision: 0,
 } as const;
+
+const COUNT = { ...FIRST, sortOrder: "none", sortTarget: "key", countOnly: true } as const;
 
 function modified(key: Bytes, result: "less" | "equal", revision: number): Compare {
   return { key, rangeEnd: "", target: "mod", result, revision };

@@ -1,14 +1,10 @@
 import { setImmediate as turn } from "node:timers/promises";
 import type { Slices } from "../store/index.ts";
-import { CODE, StatusError } from "./status.ts";
-import type { Status } from "./status.ts";
+import { CANCELLED, StatusError } from "./status.ts";
 import type { UnaryContext } from "./transport/transport.ts";
 
 /** The time in milliseconds after which other work can run. */
 export const TURN_MS = 8;
-
-/** Nobody receives this, since the call is over. */
-const CANCELLED: Status = { code: CODE.cancelled, message: "context canceled" };
 
 export type TurnOptions = {
   /** Called with the number of bytes read since the last call. May throw to end the work. */

@@ -42,3 +42,6 @@ const NAMES: ReadonlyMap<Code, string> = new Map(
 export function codeName(code: Code): string {
   return NAMES.get(code) ?? String(code);
 }
+
+/** For a call that its client has given up. */
+export const CANCELLED: Status = { code: CODE.cancelled, message: "context canceled" };

@@ -27,12 +27,12 @@ export function keyAt(state: StoreState, key: Bytes, revision: number): KeyValue
   return past !== null && revision < past.until ? past.kv : null;
 }
 
-/** The version that has replaced `kv`. Null if there is none, if the key was deleted instead, or if `kv` was compacted. */
+/** The oldest version after `kv` that is not compacted. Null if there is none, or if the key was deleted before it. */
 export function versionAfter(state: StoreState, kv: KeyValue): KeyValue | null {
   const past = pastAt(state, kv);
-  if (past?.kv.modRevision !== kv.modRevision || past.until <= state.compacted) return null;
-  const next = keyAt(state, kv.key, past.until);
-  return next?.createRevision === kv.createRevision ? next : null;
+  const until = past?.kv.modRevision === kv.modRevision ? past.until : 0;
+  const next = keyAt(state, kv.key, Math.max(until, state.compacted));
+  return next?.createRevision === kv.createRevision && next.modRevision > kv.modRevision ? next : null;
 }
 
 /**

@@ -1,12 +1,14 @@
 /** The services Lock and Election, through the JSON gateway. The expected answers are those of etcd 3.4.23. */
 
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { leaseOf } from "../../store/index.ts";
 import { del, put } from "../../store/testing/requests.ts";
 import type { ClientCommand, PutOp } from "../../store/types.ts";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
 import { ask, lines, open } from "../testing/web.ts";
+import { ERROR, numberFrame, TYPE } from "../transport/h2/framing.ts";
+import { data, headers, RawClient } from "../transport/h2/raw-client.ts";
 
 let served: Served;
 beforeEach(async () => {
@@ -217,6 +219,13 @@ describe("a campaign whose write is late", () => {
     call("election/proclaim", { leader: { ...KEY, rev: 2, lease: 10 }, value: encoded(value) });
   const holds = (value: string): object => ({ kvs: [{ value: encoded(value) }] });
 
+  /** A call of Campaign with gRPC. Its message has the fields name, lease and value. */
+  function framesOf(stream: number, value: string): readonly Buffer[] {
+    const message = Buffer.from(`\x0a\x03job\x10\x0a\x1a${String.fromCodePoint(value.length)}${value}`);
+    const body = Buffer.of(0, 0, 0, 0, message.length, ...message);
+    return [headers(stream, "/v3electionpb.Election/Campaign"), data(stream, body)];
+  }
+
   /** Holds back the next command. The result resolves, once that has come, with a function that lets it through. */
   function holdNext(): Promise<() => void> {
     const propose = served.backend.propose.bind(served.backend);
@@ -238,6 +247,16 @@ describe("a campaign whose write is late", () => {
     await proclaim("serving");
     arrive();
     expect(await call("kv/range", KEY)).toMatchObject({ header: header(4), ...holds("serving") });
+  });
+
+  test("is not made if the request arrives together with its cancellation", async () => {
+    await campaign(10, "serving");
+    const client = await RawClient.greet(Number(served.address.split(":")[1]));
+    onTestFinished(() => client.close());
+    const cancel = numberFrame(TYPE.rstStream, 1, ERROR.cancel);
+    client.write(...framesOf(1, "starting"), cancel, ...framesOf(3, "serving"));
+    await client.wait(TYPE.headers, 3, 2);
+    expect(await call("kv/range", KEY)).toMatchObject({ header: header(3), ...holds("serving") });
   });
 
   test.each([
@@ -313,6 +332,13 @@ describe("an observer that is behind", () => {
   test("does not receive a value that a contender had only while it waited", async () => {
     const commands = [proclaimed("gone"), put("job/b", "waiting"), put("job/b", "last"), del("job/a")];
     expect(await observed(commands)).toEqual(["last"]);
+  });
+
+  test("receives the values that a compaction has left", async () => {
+    served.backend.apply([proclaimed("first")]);
+    const values = ["compacted", "kept", "next", "last"];
+    const commands = [...values.map(proclaimed), { type: "compact", revision: 4 } as const];
+    expect(await observed(commands)).toEqual(["first", ...values.slice(1)]);
   });
 
   test("continues with the newest value after a compaction", async () => {
