@@ -92,8 +92,10 @@ export class MemberClient {
 
   /** @throws UnreachableError (by rejection) if there is no connection in time */
   async connect(): Promise<void> {
+    // Only the timer for this deadline keeps the process running until there is a connection.
+    const deadline = Date.now() + Math.min(this.#connection.dialMs, TIMER_MS_MAX);
     await new Promise<void>((resolve, reject) => {
-      this.#client.waitForReady(deadlineIn(this.#connection.dialMs), (error) => {
+      this.#client.waitForReady(deadline, (error) => {
         if (error === undefined) resolve();
         else void this.#unreachable().then(reject);
       });

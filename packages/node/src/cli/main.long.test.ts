@@ -1,4 +1,5 @@
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { serve } from "../api/testing/serve.ts";
 import { version } from "../version.ts";
 import { EXIT } from "../exit.ts";
 import { Workplace } from "./testing/workplace.ts";
@@ -114,4 +115,11 @@ describe.concurrent("wrong configuration", () => {
     expect(stderr).not.toContain("    at ");
     expect(code).toBe(EXIT.configuration);
   });
+});
+
+test("a command waits for its connection also if the timeout is too long for Node's timers", async () => {
+  const served = await serve();
+  onTestFinished(() => served.close());
+  const { code } = await workplace.quorate("member", "list", "--endpoints", served.address, "--dial-timeout", "597h");
+  expect(code).toBe(0);
 });
