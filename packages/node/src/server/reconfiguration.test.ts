@@ -124,4 +124,17 @@ describe("the verdict while the protocol's voters are a and b", () => {
     expect(verdict({ type: "remove", id: "c" }, "a b c d e")).toBe("yes");
     expect(verdict({ type: "remove", id: "a" }, "a", false)).toBe("no");
   });
+
+  test.each([
+    [false, "no"],
+    [true, "yes"],
+  ])(
+    "on removing the last voter that has run depends on whether a new one is connected: %s",
+    (isConnected, expected) => {
+      const committedMembers = [member("a"), { ...member("d"), name: "" }];
+      const replication = { view: viewOf({ voters: [a, b] }), followers: () => [follower(b)], committedMembers };
+      const { type } = verdictOn({ type: "remove", id: "a" }, a, replication, [{ peer: d, isConnected }], false);
+      expect(type).toBe(expected);
+    },
+  );
 });

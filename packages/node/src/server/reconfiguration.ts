@@ -88,8 +88,12 @@ export function verdictOn(
   if (change.type === "remove" && !present.voters.includes(nodeId(change.id))) return { type: "yes" };
   const view = members.length === 0 ? present : { ...present, voters: membershipOf(members).voters };
   if (isLastVoter(change, present) || isLastVoter(change, view)) return { type: "no", fault: "unhealthyCluster" };
-  if (!isStrict && change.type !== "promote") return { type: "yes" };
   const connected = new Set(peers.flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
+  // A member that has never run has no name. It only follows a listed leader, so it can't be the last voter.
+  const nameless = new Set(members.flatMap(({ id, name }) => (name === "" ? [nodeId(id)] : [])));
+  const started = view.voters.filter((node) => node === self || connected.has(node) || !nameless.has(node));
+  if (isLastVoter(change, { ...view, voters: started })) return { type: "no", fault: "unhealthyCluster" };
+  if (!isStrict && change.type !== "promote") return { type: "yes" };
   const fault = faultOf(
     change,
     self,
