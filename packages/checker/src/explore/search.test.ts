@@ -120,7 +120,7 @@ test("a finding says what its verdict means for its kind of property", async () 
     quiescent: "Holds in all quiescent states.",
     deadlock: "No state is a deadlock.",
     eventually: "Holds in some state of each run.",
-    leadsTo: expect.stringContaining("no state satisfies its condition"),
+    leadsTo: expect.stringContaining("no run has its condition and then its goal"),
     alwaysPossible: "Can be reached from every state.",
   });
   expect((await texts(true))["quiescent"]).toContain("no state is quiescent");
