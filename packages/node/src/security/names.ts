@@ -56,9 +56,16 @@ export function trustFault(socket: TLSSocket): string | null {
 
 /** Checks the other side's certificate. Anybody can send one, so an error in reading it must only refuse that connection. */
 function faultIn(socket: TLSSocket, check: (certificate: X509Certificate) => string | null): string | null {
-  try {
+  return orUnreadable(() => {
     const certificate = socket.getPeerX509Certificate();
     return certificate === undefined ? "a certificate is required, but there is none" : check(certificate);
+  });
+}
+
+/** The result of a check of a certificate. Node throws on some names that OpenSSL accepts. */
+export function orUnreadable(check: () => string | null): string | null {
+  try {
+    return check();
   } catch (error) {
     return `the certificate can't be read: ${String(error)}`;
   }

@@ -1,6 +1,7 @@
+import { X509Certificate } from "node:crypto";
 import { rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { until } from "../peers/fixture.ts";
 import { firstToExpire } from "./expiry.ts";
 import { filesIn, folderWith, makeCa, makePair, tlsOf } from "./fixture.ts";
@@ -195,4 +196,19 @@ test("an old root that has signed the trusted one too may expire", async () => {
   const cert = `${pair.cert}\n${cross.cert}`;
   expect(firstToExpire({ cert, ca: `${old.cert}\n${ca.cert}` }).role).toBe("own");
   expect(firstToExpire({ cert, ca: old.cert }).role).not.toBe("own");
+});
+
+test("a certificate whose names Node can't read is reported, and still renewed", async () => {
+  const unreadable = (): never => {
+    throw new Error("Operation failed");
+  };
+  for (const method of ["checkHost", "toLegacyObject"] as const) {
+    vi.spyOn(X509Certificate.prototype, method).mockImplementation(unreadable);
+  }
+  onTestFinished(() => void vi.restoreAllMocks());
+  const watched = await watch(pair, ["https://localhost:1"], { allowedCommonName: "later" });
+  write(watched, { "cert.pem": later.cert, "key.pem": later.key });
+  await until(() => watched.renewed.length > 0);
+  const details = { reason: "the certificate can't be read: Error: Operation failed" };
+  expect(watched.warnings.slice(-2)).toMatchObject([{ details }, { details }]);
 });

@@ -7,7 +7,7 @@ import { X509Certificate } from "node:crypto";
 import { subjectOf } from "./bundle.ts";
 import { firstToExpire } from "./expiry.ts";
 import type { Expiry } from "./expiry.ts";
-import { ownHostFault, ownTrustFault } from "./names.ts";
+import { orUnreadable, ownHostFault, ownTrustFault } from "./names.ts";
 import { identityOf, readTls, TlsError } from "./tls.ts";
 import type { TlsFiles, TlsIdentity, TlsTexts } from "./tls.ts";
 
@@ -57,10 +57,10 @@ export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewe
   /** Open connections stay after a renewal, so only a warning shows that new ones will fail. */
   const checkForMembers = (): void => {
     if (urls === undefined) return;
-    const reason = ownHostFault(current, urls());
+    const reason = orUnreadable(() => ownHostFault(current, urls()));
     if (reason !== null) log.warn({ reason }, "others can't connect to this member with its certificate");
     // Not an error, since the others may have other settings.
-    const doubt = ownTrustFault(current);
+    const doubt = orUnreadable(() => ownTrustFault(current));
     if (doubt !== null)
       log.warn({ reason: doubt }, "members with the same settings as this one refuse its certificate");
   };
