@@ -5,6 +5,7 @@
  */
 
 import type { Cluster } from "./cluster/cluster.ts";
+import { forgedMessages } from "./cluster/forged-messages.ts";
 import type { Limits } from "./engine/limits.ts";
 import { REMAINDER } from "./engine/reads.ts";
 import type { System } from "./engine/system.ts";
@@ -52,7 +53,7 @@ export async function judgeAgain(
   const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {}, valency: {} };
   const network = { ...options.network, consumes: true };
   const consumed = await search(
-    { kind: "cluster", options: { ...options, ...others, network }, original: options },
+    { kind: "cluster", options: { ...options, ...others, network }, forged: forgedMessages(subject) },
     { statesMax: CONSUMING_STATES_MAX, depthMax: 2 * result.depth + DEPTH_MORE },
   ).catch((error: unknown) => {
     // A constraint on messages may exclude all initial states there.

@@ -247,8 +247,8 @@ export interface ClusterOptions<S extends Signature, H extends { readonly [name:
 export interface Cluster {
   readonly kind: "cluster";
   readonly options: ClusterOptions<Signature, { readonly [name: string]: Plain }>;
-  /** If the checker has made it from a spec's cluster: that one's options. Its liars forge the same messages. */
-  readonly original?: Cluster["options"];
+  /** The messages that may be forged, if the checker has made this cluster from one for which it has found them. */
+  readonly forged?: readonly Envelope<Signature>[];
 }
 
 const protocol: Check = (value, place) => {

@@ -33,6 +33,9 @@ const EXPANDED_MAX = 3_000;
  */
 const WORDS_MAX = 2_000_000;
 
+/** A step that waits for the disk counts as so many words, since it has a durable state and effects. */
+const UNWRITTEN_WORDS = 30;
+
 /** Shorter turns cost time, see `returnsWithin`. */
 const TURN_MILLISECONDS = 200;
 
@@ -43,10 +46,10 @@ const TURN_MILLISECONDS = 200;
  * @throws TypeError if there are too many, or if a function does not return
  */
 export function forgedMessages(
-  cluster: Cluster,
+  { options, forged }: Cluster,
   callMilliseconds: number = CALL_MILLISECONDS_MAX,
 ): readonly Envelope<Signature>[] {
-  const options = cluster.original ?? cluster.options;
+  if (forged !== undefined) return forged;
   const liars = liarsOf(options);
   if (liars.length === 0) return [];
   const { byzantine = [] } = options.faults ?? {};
@@ -134,7 +137,7 @@ function* expansions(system: ClusterSystem): Generator<void, void> {
   const others: Successor[] = [];
   let words = 0;
   const look = (state: Successor): void => {
-    words += state.length + queuedIn(system, state);
+    words += state.length + queuedIn(system, state) + UNWRITTEN_WORDS * unwrittenIn(system, state);
     (seen.add(state) ? news : others).push(state);
   };
   for (const state of successorsIfAny(system, null)) look(state);
@@ -156,6 +159,14 @@ function* expansions(system: ClusterSystem): Generator<void, void> {
 function queuedIn({ slots, linksAt, links }: ClusterSystem, { words }: Successor): number {
   if (links === null) return 0;
   return words.subarray(linksAt, slots).reduce((sum, queue, link) => sum + links.table(link).value(queue).length, 0);
+}
+
+/** The number of steps that wait for the disks of all nodes. */
+function unwrittenIn({ outcomes }: ClusterSystem, { words }: Successor): number {
+  return outcomes.locals.reduce((sum, table, node) => {
+    const local = table.value(words[node] as number);
+    return sum + (local.status === "up" ? (local.behind?.unwritten.length ?? 0) : 0);
+  }, 0);
 }
 
 /** The parts of states, and the messages in flight, that have been seen. */

@@ -73,9 +73,10 @@ function hasTimers(state: State | undefined): boolean {
 
 // Long for a reason: it has everything that can happen in a cluster side by side.
 export function naiveCluster(
-  { options }: Cluster,
-  forged: readonly Envelope<Signature>[] = forgedMessages({ kind: "cluster", options }),
+  cluster: Cluster,
+  forged: readonly Envelope<Signature>[] = forgedMessages(cluster),
 ): NaiveSystem<State, View> {
+  const { options } = cluster;
   const ids = Object.keys(options.nodes);
   const network = networkOf(options);
   const asynchronous = options.persistence === "asynchronous" || options.persistence === "group-commit";

@@ -2,6 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Cluster } from "../cluster/cluster.ts";
+import { forgedMessages } from "../cluster/forged-messages.ts";
 import { Explorer } from "../engine/explorer.ts";
 import type { Model } from "../model/model.ts";
 import { naiveCluster, naiveExplore, naiveModel } from "../naive/index.ts";
@@ -55,7 +56,7 @@ export function assertAgreement(subject: Cluster | Model, bounds: Bounds): Naive
  * The same cluster once for each of its properties, with only that one, and once with none that can break. If several
  * properties break at the same depth, the order of the successors decides which is found.
  */
-export function claimByClaim({ kind, options }: Cluster): {
+export function claimByClaim(cluster: Cluster): {
   readonly unclaimed: Cluster;
   readonly claims: readonly Cluster[];
 } {
@@ -67,9 +68,12 @@ export function claimByClaim({ kind, options }: Cluster): {
     refines = {},
     deadlock = "allowed",
     ...rest
-  } = options;
+  } = cluster.options;
+  // Finding them may take much longer than the searches.
+  const forged = forgedMessages(cluster);
   const withClaim = (claim: Partial<Cluster["options"]>): Cluster => ({
-    kind,
+    kind: "cluster",
+    forged,
     options: { ...rest, deadlock: "allowed", ...claim },
   });
   const claims = [
