@@ -68,7 +68,8 @@ test("random models: what runs find broken is broken, and their traces can be re
   const kinds: (string | null)[] = [];
   await fc.assert(
     fc.asyncProperty(randomModel, async ({ subject }) => void kinds.push(await compare(subject()))),
-    { numRuns: 120 },
+    // Each kind comes in about one model of 22. With so many, hardly any sample lacks one.
+    { numRuns: 400 },
   );
   for (const kind of ["always", "step", "quiescent", "deadlock", null]) expect(kinds).toContain(kind);
 });
