@@ -5,7 +5,7 @@
  */
 
 import type { Cluster } from "./cluster/cluster.ts";
-import { forgedMessages } from "./cluster/forged-messages.ts";
+import { ClusterSystem } from "./cluster/system.ts";
 import type { Limits } from "./engine/limits.ts";
 import { REMAINDER } from "./engine/reads.ts";
 import type { System } from "./engine/system.ts";
@@ -43,7 +43,8 @@ export async function judgeAgain(
   result: RunResult,
   search: (subject: Cluster, limits: Limits) => Promise<RunResult>,
 ): Promise<RunResult> {
-  if (subject.kind !== "cluster" || !isComplete(result) || !result.properties.some(isInDoubt)) return result;
+  if (subject.kind !== "cluster" || !(system instanceof ClusterSystem)) return result;
+  if (!isComplete(result) || !result.properties.some(isInDoubt)) return result;
   const { options } = subject;
   if (options.network?.consumes !== undefined || options.network?.order === "fifo") return result;
   // The violation is the result. And a property that reads messages may expect them to stay.
@@ -53,7 +54,7 @@ export async function judgeAgain(
   const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {}, valency: {} };
   const network = { ...options.network, consumes: true };
   const consumed = await search(
-    { kind: "cluster", options: { ...options, ...others, network }, forged: forgedMessages(subject) },
+    { kind: "cluster", options: { ...options, ...others, network }, forged: system.forged },
     { statesMax: CONSUMING_STATES_MAX, depthMax: 2 * result.depth + DEPTH_MORE },
   ).catch((error: unknown) => {
     // A constraint on messages may exclude all initial states there.

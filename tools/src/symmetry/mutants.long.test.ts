@@ -23,7 +23,7 @@ const found = ({ verdict, properties }: RunResult): object => ({
 
 test.each(SPECS)("mutants of %s", async (name) => {
   const [selection] = select(name, () => fileURLToPath(new URL("../../../specs", import.meta.url)));
-  if (selection === undefined) throw new Error(`There is no spec ${name}.`);
+  if (selection === undefined) throw new Error(`The spec ${name} was not found.`);
   const { files } = selection;
   const original = await loadSpec(files);
   const modules = await compileModules([files.specFile]);

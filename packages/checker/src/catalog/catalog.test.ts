@@ -92,14 +92,18 @@ test("a word selects a spec, a folder of them, a model, or a file", () => {
 });
 
 test.each<readonly [string, number, string]>([
-  ["lock", EXIT.load, "There is no spec lock. Did you mean locks? `npx quorate-check list` shows them all."],
+  ["lock", EXIT.load, "The spec lock was not found. Did you mean locks? `npx quorate-check list` shows them all."],
   [
     "lock/mutex",
     EXIT.load,
-    "There is no spec lock/mutex. Did you mean locks/mutex? `npx quorate-check list` shows them all.",
+    "The spec lock/mutex was not found. Did you mean locks/mutex? `npx quorate-check list` shows them all.",
   ],
-  ["tokn", EXIT.load, "There is no spec tokn. Did you mean locks/token? `npx quorate-check list` shows them all."],
-  ["elsewhere", EXIT.load, "There is no spec elsewhere. `npx quorate-check list` shows the specs."],
+  [
+    "tokn",
+    EXIT.load,
+    "The spec tokn was not found. Did you mean locks/token? `npx quorate-check list` shows them all.",
+  ],
+  ["elsewhere", EXIT.load, "The spec elsewhere was not found. `npx quorate-check list` shows the specs."],
   ["nowhere.ts", EXIT.load, "There is no file nowhere.ts."],
   ["../nowhere", EXIT.load, "There is no folder ../nowhere."],
   [

@@ -124,7 +124,8 @@ export function select(word: string, root: () => string, given?: string): readon
   // Only faults in the selected part prevent the run.
   const amiss = overlooked.filter((other) => other.name === name || other.name.startsWith(`${name}/`));
   rejectOverlooked(amiss.map(({ fault }) => fault));
-  if (found.length === 0) throw new UserError(EXIT.load, `There is no spec ${name}.${suggestion(name, specs, given)}`);
+  if (found.length === 0)
+    throw new UserError(EXIT.load, `The spec ${name} was not found.${suggestion(name, specs, given)}`);
   if (model !== null && found.length > 1) {
     const names = found.map((spec) => spec.name).join(", ");
     throw new UserError(EXIT.usage, `${word} names a model of several specs at once (${names}); name one spec.`);

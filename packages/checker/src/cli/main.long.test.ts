@@ -59,8 +59,8 @@ test.concurrent.each<readonly [string, readonly string[], string]>([
 });
 
 test.concurrent.each<readonly [string, readonly string[], string]>([
-  ["no such spec", ["run", "locks/mutx"], "There is no spec locks/mutx. Did you mean locks/mutex?"],
-  ["a file without its path", ["run", "counter"], "There is no spec counter. Did you mean ./counter.ts?"],
+  ["no such spec", ["run", "locks/mutx"], "The spec locks/mutx was not found. Did you mean locks/mutex?"],
+  ["a file without its path", ["run", "counter"], "The spec counter was not found. Did you mean ./counter.ts?"],
   ["no such model", ["run", "locks/mutex:2-process"], "no model 2-process. Did you mean 2-processes? Its models are"],
   ["no such file", ["run", "./nowhere.ts"], "There is no file ./nowhere.ts."],
   ["no such folder", ["run", "./nowhere"], "There is no folder ./nowhere."],

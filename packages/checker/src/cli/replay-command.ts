@@ -157,7 +157,7 @@ function readTrace(file: string): ReturnType<typeof fromItf> {
 
 function filesOf({ spec }: TraceOrigin, specs: string | undefined): SpecFiles {
   const [selection] = selectIn(specs, spec);
-  if (selection === undefined) throw new UserError(EXIT.load, `There is no spec ${spec}.`);
+  if (selection === undefined) throw new UserError(EXIT.load, `The spec ${spec} was not found.`);
   return selection.files;
 }
 

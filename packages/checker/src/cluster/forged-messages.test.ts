@@ -4,6 +4,7 @@ import { nodeId } from "@quorate/core";
 import type { Input, Protocol, Signature } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { run } from "../run.ts";
+import { watchdogFor } from "../watchdog.ts";
 import { cluster } from "./cluster.ts";
 import type { Cluster, ClusterOptions } from "./cluster.ts";
 import { forgedMessages } from "./forged-messages.ts";
@@ -78,5 +79,5 @@ test("a step that does not return is named", () => {
   const endless = (): never => {
     for (;;);
   };
-  expect(() => forgedMessages(answering(endless, {}), 500)).toThrow(/has not returned for 0.5 s/);
+  expect(() => forgedMessages(answering(endless, {}), watchdogFor(500))).toThrow(/has not returned for 0.5 s/);
 });

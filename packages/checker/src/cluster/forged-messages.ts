@@ -8,13 +8,13 @@
 
 import { nodeId } from "@quorate/core";
 import type { NodeId, Plain, Signature } from "@quorate/core";
-import { CALL_MILLISECONDS_MAX, latenessOf } from "../call-timeout.ts";
 import type { System } from "../engine/system.ts";
 import { enter, successorsOf } from "../trace/trace.ts";
 import type { Successor } from "../trace/trace.ts";
 import { encode } from "../values/encode.ts";
 import { Hasher } from "../values/hash.ts";
-import { lastCall } from "../values/purity.ts";
+import { Turns, watchdogFor } from "../watchdog.ts";
+import type { Watchdog } from "../watchdog.ts";
 import { liarsOf } from "./cluster.ts";
 import type { Cluster, Envelope } from "./cluster.ts";
 import { ClusterSystem } from "./system.ts";
@@ -42,19 +42,18 @@ const TURN_MILLISECONDS = 200;
 /**
  * All messages that may be forged in a cluster, each with the name that it pretends to come from and its receiver.
  *
- * @param callMilliseconds the time that one call of a function may take
  * @throws TypeError if there are too many, or if a function does not return
  */
 export function forgedMessages(
   { options, forged }: Cluster,
-  callMilliseconds: number = CALL_MILLISECONDS_MAX,
+  watchdog: Watchdog = watchdogFor(),
 ): readonly Envelope<Signature>[] {
   if (forged !== undefined) return forged;
   const liars = liarsOf(options);
   if (liars.length === 0) return [];
   const { byzantine = [] } = options.faults ?? {};
   const nodes = Object.keys(options.nodes).map(nodeId);
-  const messages = recombined(variantsOf(options).flatMap((one) => messagesWithoutFaults(one, callMilliseconds)));
+  const messages = recombined(variantsOf(options).flatMap((one) => messagesWithoutFaults(one, watchdog)));
   const isCut = (from: NodeId, to: NodeId): boolean =>
     options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) === true;
   return liars.flatMap((from) =>
@@ -84,10 +83,7 @@ function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] 
 }
 
 /** The messages that the nodes of a cluster send if all of them are correct. */
-function messagesWithoutFaults(
-  { network, ...options }: Cluster["options"],
-  callMilliseconds: number,
-): readonly Message[] {
+function messagesWithoutFaults({ network, ...options }: Cluster["options"], watchdog: Watchdog): readonly Message[] {
   const { nodes, clients = {}, observers = {}, timeouts = "unlimited", synchrony, constraint } = options;
   const { persistence = "synchronous" } = options;
   const { order = "none", cut = [], consumes = false } = network ?? {};
@@ -109,25 +105,13 @@ function messagesWithoutFaults(
     },
     new Hasher(0),
   );
-  finish(expansions(system), callMilliseconds);
-  const sent = new Map(system.outcomes.envelopes.values.map(({ message }) => [encode(message), message] as const));
-  return [...sent.values()];
-}
-
-/** Takes all steps, in turns that can be stopped. @throws TypeError if a function of the spec does not return */
-function finish(steps: Iterator<void>, callMilliseconds: number): void {
-  let isDone = false;
-  const turn = (): void => {
-    const end = performance.now() + TURN_MILLISECONDS;
-    do isDone = steps.next().done === true;
-    while (!isDone && performance.now() < end);
-  };
-  const blame = (): string => `${lastCall.name} has not returned for ${callMilliseconds / 1000} s`;
-  const hasMore = (): boolean => !isDone;
-  while (hasMore()) {
-    const late = latenessOf(callMilliseconds, turn, blame);
+  const turns = new Turns(expansions(system), TURN_MILLISECONDS);
+  while (!turns.isDone) {
+    const late = watchdog(() => turns.take());
     if (late !== null) throw new TypeError(late);
   }
+  const sent = new Map(system.outcomes.envelopes.values.map(({ message }) => [encode(message), message] as const));
+  return [...sent.values()];
 }
 
 /** Expands states, one in each step. Those with something new in them, such as a message, are first: few lead to nearly all messages. */

@@ -98,6 +98,8 @@ export class ClusterSystem implements System, ClusterLayout {
   /** Whether each delivery takes its message out of the network; and whether none does. */
   readonly #consumes: boolean;
   readonly #keepsAll: boolean;
+  /** The messages that may be forged. */
+  readonly forged: readonly Envelope<Signature>[];
   readonly #forgeries: Forgeries;
   readonly #loss: BudgetLine;
   readonly #duplication: BudgetLine;
@@ -172,6 +174,7 @@ export class ClusterSystem implements System, ClusterLayout {
     });
 
     const { from, outcomes } = this;
+    this.forged = forged;
     this.#forgeries = new Forgeries(forged, { from, outcomes, actions: this.#actions, writer: this.#writer });
     this.#synchronous = this.#synchronousPhase();
 

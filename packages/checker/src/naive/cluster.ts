@@ -67,8 +67,8 @@ type TimeLeft = { readonly [id: string]: { readonly [timer: string]: number | { 
 
 type View = ClusterState<Signature, { readonly [name: string]: Plain }>;
 
-function hasTimers(state: State | undefined): boolean {
-  return Object.values(state?.timeLeft ?? {}).some((timers) => Object.keys(timers).length > 0);
+function hasTimers(state: State): boolean {
+  return Object.values(state.timeLeft ?? {}).some((timers) => Object.keys(timers).length > 0);
 }
 
 // Long for a reason: it has everything that can happen in a cluster side by side.
@@ -364,7 +364,6 @@ export function naiveCluster(
     const moments = isBusy ? [state] : later(state);
     const mustGoOn = owed("timeout", "") !== undefined;
     const awaitsTimer = mustGoOn && !isBusy && hasTimers(state);
-    const isEqual = options.synchrony?.phases === "equal";
     const due = (isBusy ? [] : moments).flatMap((then) =>
       Object.entries(then.timeLeft ?? {}).flatMap(([id, timers]) => {
         const now = local(then, id);
@@ -379,7 +378,7 @@ export function naiveCluster(
           }));
       }),
     );
-    const others = (isEqual ? [state] : moments).flatMap((then, units) => [
+    const others = (options.synchrony?.phases === "equal" ? [state] : moments).flatMap((then, units) => [
       ...ids.flatMap((id) => {
         const now = local(then, id);
         return now.status === "down"

@@ -5,8 +5,8 @@ import { runUntilStopped } from "../call-timeout.ts";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
 import { countingCluster } from "../testing/counting.ts";
+import type { Watchdog } from "../watchdog.ts";
 import { simulate, simulateWith } from "./simulate.ts";
-import type { Watchdog } from "./simulate.ts";
 
 let isWatched = false;
 /** For each endless call: whether the watchdog could stop it. */

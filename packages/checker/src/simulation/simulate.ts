@@ -4,7 +4,6 @@
  */
 
 import { setImmediate as yieldToEvents } from "node:timers/promises";
-import { CALL_MILLISECONDS_MAX, latenessOf } from "../call-timeout.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { strayTimeout } from "../cluster/timers.ts";
 import type { Part, System } from "../engine/system.ts";
@@ -18,7 +17,8 @@ import { replay } from "../trace/replay.ts";
 import type { ReplayResult } from "../trace/replay.ts";
 import { successorsOf } from "../trace/trace.ts";
 import type { Trace } from "../trace/trace.ts";
-import { lastCall } from "../values/purity.ts";
+import { Turns, watchdogFor } from "../watchdog.ts";
+import type { Watchdog } from "../watchdog.ts";
 import { traceOfPath } from "./path.ts";
 import type { Move } from "./path.ts";
 import { Runs } from "./runs.ts";
@@ -66,9 +66,6 @@ const TURN_MILLISECONDS = 50;
 /** The time to shorten a trace, if the time limit leaves less. */
 const SHORTENING_MILLISECONDS_MIN = 30_000;
 
-/** Runs `work`, and stops it if a function of the spec does not return. Returns the message for that, otherwise null. */
-export type Watchdog = (work: () => void) => string | null;
-
 /** Makes random runs until a property breaks or a limit is reached. @throws SubjectError if the subject can't be explored */
 export function simulate(
   subject: Cluster | Model,
@@ -76,11 +73,10 @@ export function simulate(
   onProgress: (progress: SimulationProgress) => void = () => {},
   signal?: AbortSignal,
 ): Promise<SimulationResult> {
-  const blame = (): string => `${lastCall.name} has not returned for ${CALL_MILLISECONDS_MAX / 1000} s`;
-  return simulateWith((work) => latenessOf(CALL_MILLISECONDS_MAX, work, blame), subject, limits, onProgress, signal);
+  return simulateWith(watchdogFor(), subject, limits, onProgress, signal);
 }
 
-/** As `simulate`. All calls of the spec's functions are made under `watchdog`, except those that have returned before. */
+/** As `simulate`. Once the subject is set up, its functions are called under `watchdog`, unless they have returned before. */
 export async function simulateWith(
   watchdog: Watchdog,
   subject: Cluster | Model,
@@ -162,19 +158,9 @@ async function shortestOf(
   watchdog: Watchdog,
   mayGoOn: () => boolean,
 ): Promise<readonly Move[] | null> {
-  let shortest: readonly Move[] | null = null;
-  let isDone = false;
-  const work = (): void => {
-    const end = performance.now() + TURN_MILLISECONDS;
-    do {
-      const next = paths.next();
-      if (next.done === true) isDone = true;
-      else shortest = next.value;
-    } while (!isDone && performance.now() < end);
-  };
-  const hasMore = (): boolean => !isDone && mayGoOn();
-  while (hasMore() && watchdog(work) === null) await yieldToEvents();
-  return shortest;
+  const turns = new Turns(paths, TURN_MILLISECONDS);
+  while (!turns.isDone && mayGoOn() && watchdog(() => turns.take()) === null) await yieldToEvents();
+  return turns.last;
 }
 
 function propertiesOf(
