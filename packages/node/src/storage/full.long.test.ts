@@ -28,6 +28,28 @@ test.skipIf(process.platform === "win32")("a full disk stops the writing, and lo
   }),
 );
 
+// Version 3.5.6 of lmdb overran a buffer if the numbers in its error text were long: a large file, and large values.
+test.skipIf(process.platform !== "linux")("a write that fails far into the file does not end the process", () =>
+  inFolder(async (directory) => {
+    mkdirSync(directory, { recursive: true });
+    const program = `
+      import { execFileSync } from "node:child_process";
+      import { openDatabase, sizeOf } from ${JSON.stringify(join(import.meta.dirname, "database.ts"))};
+      const directory = process.argv[1];
+      const database = openDatabase(directory, false);
+      let number = 0;
+      const put = () => ({ type: "put", key: Buffer.from(String(number++)), bytes: Buffer.alloc(1_200_000) });
+      const write = () => database.commit(Array.from({ length: 10 }, put));
+      await write();
+      execFileSync("prlimit", ["--pid=" + process.pid, "--fsize=" + sizeOf(directory)]);
+      for (let count = 0; count < 5; count++) await write().catch((error) => console.log(error.fault));
+      await database.close();`;
+    const words = ["--import", "tsx", "--input-type=module", "--eval", program, directory];
+    const { signal, stdout } = spawnSync(process.execPath, words, { encoding: "utf8" });
+    expect({ signal, stdout }).toEqual({ signal: null, stdout: "full\n".repeat(5) });
+  }),
+);
+
 async function expectNoRoomToStart(directory: string): Promise<void> {
   const program = join(import.meta.dirname, "full.ts");
   const command = `trap "" XFSZ; ulimit -f 2; exec "$0" --import tsx "$1" "$2"`;
