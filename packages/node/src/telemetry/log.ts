@@ -1,5 +1,6 @@
 /** A member's log: one JSON object for each line, or readable lines on a terminal. */
 
+import { openSync } from "node:fs";
 import { isatty } from "node:tty";
 import pino from "pino";
 import type { DestinationStream } from "pino";
@@ -43,7 +44,10 @@ const SECRETS: ReadonlySet<string> = new Set([
   "authorization",
 ]);
 
-/** @throws Error if a file can't be written */
+/** So much waits for an output that can't be written, as on a full disk. Further lines are dropped. */
+const WAITING_BYTES_MAX = 1024 * 1024;
+
+/** @throws Error if a file can't be opened */
 export function createLogger({ level, outputs, member }: LogOptions): NodeLog {
   const streams = outputs.map((output) => ({ level, stream: streamOf(output) }));
   const logger = pino(
@@ -83,11 +87,21 @@ function censoredValue(value: unknown): unknown {
   return typeof value === "object" && value !== null ? censored(value) : value;
 }
 
-/** Synchronous, so that the last lines before an exit are not lost. */
+/** Synchronous, so that the last lines before an exit are not lost. A member does not end if they can't be written. */
 function streamOf(output: string): DestinationStream {
-  const descriptor = output === "stderr" ? 2 : output === "stdout" ? 1 : null;
-  if (descriptor === null) return pino.destination({ dest: output, sync: true, append: true });
-  const destination = pino.destination({ dest: descriptor, sync: true });
-  if (!isatty(descriptor)) return destination;
-  return { write: (line) => void destination.write(`${prettyLine(line)}\n`) };
+  const descriptor = output === "stderr" ? 2 : output === "stdout" ? 1 : openSync(output, "a");
+  const isTerminal = isatty(descriptor);
+  const destination = pino.destination({ dest: descriptor, sync: true, maxLength: WAITING_BYTES_MAX });
+  let hasFailed = false;
+  destination.on("error", () => (hasFailed = true));
+  return {
+    write(line) {
+      if (hasFailed) {
+        hasFailed = false;
+        // Tries the waiting lines again. A line that is dropped for lack of room would not.
+        destination.write("");
+      }
+      destination.write(isTerminal ? `${prettyLine(line)}\n` : line);
+    },
+  };
 }
