@@ -1,15 +1,19 @@
 #!/usr/bin/env node
 import { start } from "./start.mjs";
 
+/** As in src/exit.ts. */
+const SYSTEM_ERROR = 153;
+
 // If the reader closes the pipe, as in `| head`, exit as other commands do: with the code of SIGPIPE.
 process.stdout.on("error", (error) => {
-  if (error.code !== "EPIPE") throw error;
-  process.exit(128 + 13);
+  if (error.code === "EPIPE") process.exit(128 + 13);
+  process.stderr.write(
+    `quorate-check: Standard output can't be written (${error.message}). Send it to another place.\n`,
+  );
+  process.exit(SYSTEM_ERROR);
 });
-// Standard error carries no results, so the command continues without a reader for it.
-process.stderr.on("error", (error) => {
-  if (error.code !== "EPIPE") throw error;
-});
+// Standard error carries no results, so the command continues without a reader or room for it.
+process.stderr.on("error", () => undefined);
 
 // In a clone this loads the sources, in an installed package the compiled files; package.json decides.
 await start(import.meta.resolve("#main"));

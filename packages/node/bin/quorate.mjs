@@ -3,11 +3,17 @@ import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { runStored } from "./stored-code.mjs";
 
+/** As in src/exit.ts. */
+const DISK_ERROR = 74;
+
 // If the reader closes the pipe, as in `| head`, exit as other commands do: with the code of SIGPIPE.
 process.stdout.on("error", (error) => {
-  if (error.code !== "EPIPE") throw error;
-  process.exit(128 + 13);
+  if (error.code === "EPIPE") process.exit(128 + 13);
+  process.stderr.write(`quorate: Standard output can't be written (${error.message}). Send it to another place.\n`);
+  process.exit(DISK_ERROR);
 });
+// If standard error has no reader or no room, the exit code still has to tell the reason.
+process.stderr.on("error", () => undefined);
 
 // A clone runs its sources, compiled once; an installed package has a compiled script. Its package.json decides.
 // `import.meta.resolve` would take a fiftieth of each start.
