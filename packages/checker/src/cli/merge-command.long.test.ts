@@ -125,3 +125,9 @@ test("a command that is refused keeps the files of earlier results", async () =>
     expect([code, workplace.read("keep.json"), workplace.read("keep.xml")]).toEqual([expected, "earlier", "earlier"]);
   }
 });
+
+test.each([-1, 9_000_000_000])("a file with the size %i is refused", async (size) => {
+  const { stderr, code } = await workplace.check("merge", saved(EXIT.ok, 9_000_000_000, size));
+  expect(stderr).toContain("has no results of quorate-check");
+  expect(code).toBe(EXIT.load);
+});

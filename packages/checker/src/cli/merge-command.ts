@@ -11,6 +11,9 @@ import type { ShardOptions, ShardResults, WorkResult } from "../gate/shard.ts";
 import { writeJunit } from "../ci/junit.ts";
 import { withMissing } from "../ci/outcome.ts";
 
+/** A file that names more pieces of work is damaged. */
+const SIZE_MAX = 1_000_000;
+
 const exitCode = z.custom<ExitCode>((value) => Object.values(EXIT).includes(value as ExitCode), "no exit code");
 
 const outcome = z
@@ -55,7 +58,7 @@ const schema: z.ZodType<ShardResults> = z.object({
   parts: z.int().positive(),
   whole: z.string(),
   sources: z.string().exactOptional(),
-  size: z.int(),
+  size: z.int().nonnegative().max(SIZE_MAX),
   seconds: z.number(),
   results: z.array(z.object({ index: z.int(), exitCode, report: z.string(), outcome, table })),
 });
