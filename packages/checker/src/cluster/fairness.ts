@@ -28,7 +28,7 @@ function isOwable(event: string, defaults: Required<Fairness>): event is keyof F
 export function clusterTasks(
   options: Cluster["options"],
   actions: ClusterActions,
-  takesTime: () => boolean,
+  takesTime: () => boolean = () => false,
 ): TaskTable {
   const { fairness = {} } = options;
   const defaults = { ...DEFAULTS, deliver: deliveryOf(options) };

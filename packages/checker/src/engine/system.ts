@@ -107,7 +107,7 @@ export interface Tasks {
   /** The task of a transition, or NO_TASK. */
   taskOf(action: number, detail: number): number;
   /** While a successor is emitted: the strongly fair task that time passes, if it does so in that transition. Otherwise NO_TASK. */
-  taskOfTime(): number;
+  taskOfTime?(): number;
   /** Whether a task must happen even if it is not possible all the time, but again and again. */
   isStrong(task: number): boolean;
 }

@@ -32,7 +32,7 @@ export function runTrace(
       ({ lo, hi, action, detail }) =>
         lo === numbers.lo.words[state] &&
         hi === numbers.hi.words[state] &&
-        (task === NO_TASK || system.tasks.taskOf(action, detail) === task || system.tasks.taskOfTime() === task),
+        (task === NO_TASK || system.tasks.taskOf(action, detail) === task || system.tasks.taskOfTime?.() === task),
     );
     steps.push({
       action: system.describeAction(found.action, found.detail),

@@ -60,7 +60,7 @@ export class TransitionSink implements Sink {
     if (!this.#records) return isFound;
     const { from, tasks } = this.#system;
     const changes = this.#timers.allow(action, detail);
-    const time = tasks.taskOfTime();
+    const time = tasks.taskOfTime?.() ?? NO_TASK;
     if (time !== NO_TASK) this.#graph.addTransition(target, time, action, detail);
     if (lo === from.lo && hi === from.hi) return isFound;
     const task = changes ? tasks.taskOf(action, detail) : NO_TASK;

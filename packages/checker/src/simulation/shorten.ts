@@ -38,6 +38,11 @@ export function* shorterPaths(system: System, path: readonly Move[], fault: Faul
   }
 }
 
+/** The last of `shorterPaths`, for a caller that need not stop early. */
+export function shortened(system: System, path: readonly Move[], fault: Fault): readonly Move[] {
+  return [...shorterPaths(system, path, fault)].at(-1) ?? path;
+}
+
 /** As `follow`. A path that ends in another error does not lead to the goal. */
 function followed(system: System, moves: readonly Move[], goal: Goal): readonly Move[] | null {
   try {
