@@ -1,6 +1,7 @@
 /** Runs one model to its end or to a limit, and returns the results. */
 
 import { setImmediate as yieldToEvents } from "node:timers/promises";
+import { prepare, resultBeforeSearch } from "./before-search.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import { strayTimeout } from "./cluster/timers.ts";
 import { Explorer } from "./engine/explorer.ts";
@@ -24,7 +25,7 @@ import { resultOf } from "./run-result.ts";
 import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
 import { pileIn } from "./report/pile.ts";
 import { systemOf } from "./subject.ts";
-import { SubjectError } from "./subject-error.ts";
+import { reasonOf, settingUp, SubjectError } from "./subject-error.ts";
 import { ClusterSystem } from "./cluster/system.ts";
 import { symmetryReduction } from "./symmetry/index.ts";
 import type { SymmetryReduction } from "./symmetry/index.ts";
@@ -79,8 +80,11 @@ export async function run(
   share?: Share,
 ): Promise<RunResult> {
   const started = performance.now();
-  const system = open(subject, limits.seed, limits.noticesMissingFields);
-  const first = await search(subject, system, { started, limits, onProgress, signal, share });
+  const begun: Call = { started, limits, onProgress, signal, share };
+  const { prepared, stop } = await prepare(subject, begun);
+  const system = open(prepared, limits.seed, limits.noticesMissingFields);
+  if (stop !== null) return resultBeforeSearch(system, stop, started);
+  const first = await search(subject, system, begun);
   const result = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
     const now = performance.now();
     // A search that was loaded has had its time from then on.
@@ -279,11 +283,7 @@ function slowPart(): string {
 
 /** A state space in the engine's form. @throws SubjectError if it can't be set up */
 export function open(subject: Cluster | Model, seed?: number, noticesMissingFields?: boolean): System {
-  try {
-    return systemOf(subject, seed, noticesMissingFields);
-  } catch (error) {
-    throw new SubjectError(`it can't be set up: ${reasonOf(error)}`, true, error);
-  }
+  return settingUp(() => systemOf(subject, seed, noticesMissingFields));
 }
 
 /** The symmetry that a state space declares, or why there is none to use; null if it is not wanted. */
@@ -318,8 +318,4 @@ function advance(explorer: Explorer, states: number, until: number): void {
     }
     throw error;
   }
-}
-
-function reasonOf(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).replace(/\.$/, "");
 }

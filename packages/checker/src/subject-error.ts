@@ -9,3 +9,17 @@ export class SubjectError extends Error {
     this.isUnusable = isUnusable;
   }
 }
+
+/** Does work that sets a state space up. @throws SubjectError for each error in it */
+export function settingUp<T>(work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    throw new SubjectError(`it can't be set up: ${reasonOf(error)}`, true, error);
+  }
+}
+
+/** An error's message, to be continued. */
+export function reasonOf(error: unknown): string {
+  return (error instanceof Error ? error.message : String(error)).replace(/\.$/, "");
+}

@@ -12,7 +12,12 @@ interface Places {
 
 /** Lines for the end of a report. */
 export function continuationLines(
-  { limit, notSaved, notStored }: Pick<RunResult, "limit" | "notSaved" | "notStored">,
+  {
+    limit,
+    notSaved,
+    notStored,
+    generated,
+  }: Pick<RunResult, "limit" | "notSaved" | "notStored"> & { readonly generated?: number },
   { checkpoint, disk, mayUseDisk }: Places,
 ): readonly string[] {
   if (limit === null) return [];
@@ -23,6 +28,7 @@ export function continuationLines(
     const advice = "With more room there, or in another folder, the search gets further. It begins again, unless";
     return [...full, `${advice} --checkpoint FILE has saved what it found in memory.`];
   }
+  if (generated === 0) return [`The search had not begun, so nothing was saved in ${checkpoint}.`];
   const condition =
     limit === "max-states" || limit === "max-depth"
       ? `With a higher --${limit}, the`

@@ -4,6 +4,7 @@ import { nodeId } from "@quorate/core";
 import type { Input, Protocol, Signature } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { run } from "../run.ts";
+import { runInParts } from "../testing/in-parts.ts";
 import { watchdogFor } from "../watchdog.ts";
 import { cluster } from "./cluster.ts";
 import type { Cluster, ClusterOptions } from "./cluster.ts";
@@ -80,4 +81,34 @@ test("a step that does not return is named", () => {
     for (;;);
   };
   expect(() => forgedMessages(answering(endless, {}), watchdogFor(500))).toThrow(/has not returned for 0.5 s/);
+});
+
+describe("a limit while forged messages are looked for", () => {
+  /** Each call takes longer than a turn. */
+  const slow = (): string => {
+    for (const end = performance.now() + 110; performance.now() < end;);
+    return "hello";
+  };
+  const options: Options = { always: { isTrue: () => true }, alwaysPossible: { isPossible: () => true } };
+
+  test.each([
+    ["time-limit", { millisecondsMax: 1 }, undefined],
+    ["interrupted", {}, AbortSignal.abort()],
+  ])("%s ends the run before its first state, and nothing holds", async (limit, limits, signal) => {
+    const result = await run(answering(slow, options), limits, undefined, signal);
+    expect(result).toMatchObject({ verdict: "incomplete", limit, generated: 0 });
+    expect(result.properties.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown"]);
+  });
+
+  test("of one search ends those that share its work", async () => {
+    const stopped = { type: "stop", limit: "memory" } as const;
+    const share = { part: 0, parts: 2, divideAt: 1, isCalled: () => true, meet: () => Promise.resolve(stopped) };
+    const result = await run(answering(slow, {}), {}, undefined, undefined, share);
+    expect(result).toMatchObject({ verdict: "incomplete", limit: "memory", generated: 0 });
+  });
+
+  test("of time ends all searches that share the work", async () => {
+    const result = await runInParts(answering(slow, {}), 2, 1, { millisecondsMax: 1 });
+    expect(result).toMatchObject({ verdict: "incomplete", limit: "time-limit", generated: 0 });
+  });
 });

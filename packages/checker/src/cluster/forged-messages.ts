@@ -44,16 +44,27 @@ const TURN_MILLISECONDS = 200;
  *
  * @throws TypeError if there are too many, or if a function does not return
  */
-export function forgedMessages(
+export function forgedMessages(cluster: Cluster, watchdog: Watchdog = watchdogFor()): readonly Envelope<Signature>[] {
+  const turns = forgedInTurns(cluster, watchdog);
+  for (;;) {
+    const { done, value } = turns.next();
+    if (done === true) return value;
+  }
+}
+
+/** As `forgedMessages`, for a caller that may stop early: it yields a few times a second. */
+export function* forgedInTurns(
   { options, forged }: Cluster,
   watchdog: Watchdog = watchdogFor(),
-): readonly Envelope<Signature>[] {
+): Generator<void, readonly Envelope<Signature>[]> {
   if (forged !== undefined) return forged;
   const liars = liarsOf(options);
   if (liars.length === 0) return [];
   const { byzantine = [] } = options.faults ?? {};
   const nodes = Object.keys(options.nodes).map(nodeId);
-  const messages = recombined(variantsOf(options).flatMap((one) => messagesWithoutFaults(one, watchdog)));
+  const sent: (readonly Message[])[] = [];
+  for (const variant of variantsOf(options)) sent.push(yield* messagesWithoutFaults(variant, watchdog));
+  const messages = recombined(sent.flat());
   const isCut = (from: NodeId, to: NodeId): boolean =>
     options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) === true;
   return liars.flatMap((from) =>
@@ -83,7 +94,10 @@ function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] 
 }
 
 /** The messages that the nodes of a cluster send if all of them are correct. */
-function messagesWithoutFaults({ network, ...options }: Cluster["options"], watchdog: Watchdog): readonly Message[] {
+function* messagesWithoutFaults(
+  { network, ...options }: Cluster["options"],
+  watchdog: Watchdog,
+): Generator<void, readonly Message[]> {
   const { nodes, clients = {}, observers = {}, timeouts = "unlimited", synchrony, constraint } = options;
   const { persistence = "synchronous" } = options;
   const { order = "none", cut = [], consumes = false } = network ?? {};
@@ -109,6 +123,7 @@ function messagesWithoutFaults({ network, ...options }: Cluster["options"], watc
   while (!turns.isDone) {
     const late = watchdog(() => turns.take());
     if (late !== null) throw new TypeError(late);
+    if (!turns.isDone) yield;
   }
   const sent = new Map(system.outcomes.envelopes.values.map(({ message }) => [encode(message), message] as const));
   return [...sent.values()];

@@ -12,12 +12,7 @@ import { runTrace } from "./run-trace.ts";
  * @param system the system itself, to compute traces
  */
 export function resultsOfRuns(system: System, graph: Graph, explorer: Explorer): readonly PropertyResult[] {
-  const unknown = system.runs.map(({ name, kind }): PropertyResult => ({
-    name,
-    kind,
-    verdict: "unknown",
-    trace: null,
-  }));
+  const unknown = unknownRuns(system);
   if (explorer.ending !== null) return unknown;
   graph.close();
   try {
@@ -32,6 +27,11 @@ export function resultsOfRuns(system: System, graph: Graph, explorer: Explorer):
     explorer.ending = { type: "limit", limit: "memory" };
     return unknown;
   }
+}
+
+/** The properties of runs, none of which was judged. */
+export function unknownRuns({ runs }: System): readonly PropertyResult[] {
+  return runs.map(({ name, kind }) => ({ name, kind, verdict: "unknown", trace: null }));
 }
 
 function resultOf(
