@@ -1,4 +1,3 @@
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -44,26 +43,6 @@ test.skipIf(process.platform !== "linux")("an output without room does not keep 
   log.warn({}, "one");
   log.fatal({}, "two");
   expect(linesOf(file)).toHaveLength(2);
-});
-
-test.skipIf(process.platform !== "linux")("once there is room again, the first lines that waited follow whole", () => {
-  const file = join(folder, "limited.log");
-  const program = `
-    import { execFileSync } from "node:child_process";
-    import { createLogger } from ${JSON.stringify(join(import.meta.dirname, "log.ts"))};
-    const limit = (bytes) => execFileSync("prlimit", ["--pid=" + process.pid, "--fsize=" + bytes + ":"]);
-    const log = createLogger({ level: "info", outputs: [process.argv[1]], member: "m1" });
-    limit(1500);
-    for (let number = 0; number < 3000; number++) log.info({ number }, "é".repeat(500));
-    limit("unlimited");
-    log.info({ number: "last" }, "é".repeat(500));`;
-  const words = ["--import", "tsx", "--input-type=module", "--eval", program, file];
-  expect(spawnSync(process.execPath, words, { encoding: "utf8" })).toMatchObject({ status: 0, stderr: "" });
-  const numbers = linesOf(file).map((line) => JSON.parse(line).number);
-  expect(numbers.pop()).toBe("last");
-  expect(numbers).toEqual([...numbers.keys()]);
-  expect(numbers.length).toBeGreaterThan(900);
-  expect(numbers.length).toBeLessThan(1024);
 });
 
 test("debug lines are written if enabled", () => {

@@ -1,12 +1,9 @@
 /** A member's log: one JSON object for each line, or readable lines on a terminal. */
 
-import { openSync } from "node:fs";
-import { isatty } from "node:tty";
 import pino from "pino";
-import type { DestinationStream } from "pino";
 import type { LogLevel } from "../config/options.ts";
 import { sourceStackOf } from "../source-stack.ts";
-import { prettyLine } from "./pretty.ts";
+import { openOutput } from "./log-output.ts";
 
 type Write = (details: object, message: string) => void;
 
@@ -44,12 +41,9 @@ const SECRETS: ReadonlySet<string> = new Set([
   "authorization",
 ]);
 
-/** So much waits for an output that can't be written, as on a full disk. Further lines are dropped. */
-const WAITING_BYTES_MAX = 1024 * 1024;
-
 /** @throws Error if a file can't be opened */
 export function createLogger({ level, outputs, member }: LogOptions): NodeLog {
-  const streams = outputs.map((output) => ({ level, stream: streamOf(output) }));
+  const streams = outputs.map((output) => ({ level, stream: openOutput(output) }));
   const logger = pino(
     {
       level,
@@ -85,23 +79,4 @@ function censoredValue(value: unknown): unknown {
   if (value instanceof Error) return { name: value.name, message: value.message, stack: sourceStackOf(value) };
   if (ArrayBuffer.isView(value)) return `[${value.byteLength} bytes]`;
   return typeof value === "object" && value !== null ? censored(value) : value;
-}
-
-/** Synchronous, so that the last lines before an exit are not lost. A member does not end if they can't be written. */
-function streamOf(output: string): DestinationStream {
-  const descriptor = output === "stderr" ? 2 : output === "stdout" ? 1 : openSync(output, "a");
-  const isTerminal = isatty(descriptor);
-  const destination = pino.destination({ dest: descriptor, sync: true, maxLength: WAITING_BYTES_MAX });
-  let hasFailed = false;
-  destination.on("error", () => (hasFailed = true));
-  return {
-    write(line) {
-      if (hasFailed) {
-        hasFailed = false;
-        // Tries the waiting lines again. A line that is dropped for lack of room would not.
-        destination.write("");
-      }
-      destination.write(isTerminal ? `${prettyLine(line)}\n` : line);
-    },
-  };
 }
