@@ -10,7 +10,7 @@ test("a report says how the search can go on", () => {
     "With --disk FOLDER, the search goes on when its memory is full.",
   ]);
   expect(continuationLines({ limit: "interrupted", generated: 0 }, { ...nowhere, checkpoint: "saved" })).toEqual([
-    "The search had not begun, so nothing was saved in saved.",
+    "The search had not begun, so saved was not changed.",
   ]);
   expect(continuationLines({ limit: "max-depth" }, { ...nowhere, checkpoint: "saved" })).toEqual([
     "With a higher --max-depth, the same command goes on from the states that are saved in saved.",

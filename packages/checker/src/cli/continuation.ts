@@ -28,7 +28,7 @@ export function continuationLines(
     const advice = "With more room there, or in another folder, the search gets further. It begins again, unless";
     return [...full, `${advice} --checkpoint FILE has saved what it found in memory.`];
   }
-  if (generated === 0) return [`The search had not begun, so nothing was saved in ${checkpoint}.`];
+  if (generated === 0) return [`The search had not begun, so ${checkpoint} was not changed.`];
   const condition =
     limit === "max-states" || limit === "max-depth"
       ? `With a higher --${limit}, the`

@@ -102,9 +102,10 @@ function repeated({ set = [], maxDepth }: SimulateOptions): readonly string[] {
 }
 
 /** @param expected the property that should break, if the model is known to be wrong */
-function exitCodeOf({ failure, properties }: SimulationResult, expected: string | undefined): ExitCode {
+function exitCodeOf({ failure, properties, runs, steps }: SimulationResult, expected: string | undefined): ExitCode {
   if (failure !== null) return EXIT.evaluation;
   const broken = properties.find(({ verdict }) => verdict === "violated");
+  if (broken === undefined && runs + steps === 0) return EXIT.incomplete;
   if (broken === undefined || broken.name === expected) return EXIT.ok;
   return broken.kind === "deadlock" ? EXIT.deadlock : EXIT.safety;
 }

@@ -2,8 +2,10 @@
 
 import { nodeId } from "@quorate/core";
 import type { Input, Protocol, Signature } from "@quorate/core";
-import { describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
+import { prepare } from "../before-search.ts";
 import { run } from "../run.ts";
+import { simulate } from "../simulation/simulate.ts";
 import { runInParts } from "../testing/in-parts.ts";
 import { watchdogFor } from "../watchdog.ts";
 import { cluster } from "./cluster.ts";
@@ -84,20 +86,45 @@ test("a step that does not return is named", () => {
 });
 
 describe("a limit while forged messages are looked for", () => {
-  /** Each call takes longer than a turn. */
+  let calls = 0;
+  beforeEach(() => {
+    calls = 0;
+  });
+  /** A step calls this twice, so the first one takes longer than a turn. */
   const slow = (): string => {
-    for (const end = performance.now() + 110; performance.now() < end;);
+    if (++calls <= 2) for (const end = performance.now() + 110; performance.now() < end;);
     return "hello";
   };
   const options: Options = { always: { isTrue: () => true }, alwaysPossible: { isPossible: () => true } };
+  /** Ctrl-C is an event, which is only seen if the event loop runs. */
+  const interruption = (): AbortSignal => {
+    const controller = new AbortController();
+    setImmediate(() => controller.abort());
+    return controller.signal;
+  };
 
   test.each([
-    ["time-limit", { millisecondsMax: 1 }, undefined],
-    ["interrupted", {}, AbortSignal.abort()],
-  ])("%s ends the run before its first state, and nothing holds", async (limit, limits, signal) => {
-    const result = await run(answering(slow, options), limits, undefined, signal);
+    ["time-limit", { millisecondsMax: 1 }, (): AbortSignal => new AbortController().signal],
+    ["interrupted", {}, interruption],
+  ])("%s ends the run before its first state, and nothing holds", async (limit, limits, signalOf) => {
+    const result = await run(answering(slow, options), limits, undefined, signalOf());
     expect(result).toMatchObject({ verdict: "incomplete", limit, generated: 0 });
     expect(result.properties.map(({ verdict }) => verdict)).toEqual(["unknown", "unknown"]);
+    expect(calls).toBeLessThanOrEqual(2);
+  });
+
+  test("Ctrl-C ends a simulation before its first step", async () => {
+    const result = await simulate(answering(slow, {}), { runsMax: 1 }, undefined, interruption());
+    expect(result).toMatchObject({ runs: 0, steps: 0 });
+    expect(calls).toBeLessThanOrEqual(2);
+  });
+
+  test("of time does not count if the search is saved, since that has to get further in each run", async () => {
+    const limits = { millisecondsMax: 1, checkpoint: { file: "unused", identity: {} } };
+    const bounds = { started: performance.now(), limits, signal: undefined };
+    const { prepared, stop } = await prepare(answering(slow, {}), bounds);
+    expect(stop).toBeNull();
+    expect(prepared).toMatchObject({ forged: [{ to: "ada" }, { to: "bob" }] });
   });
 
   test("of one search ends those that share its work", async () => {
@@ -108,7 +135,7 @@ describe("a limit while forged messages are looked for", () => {
   });
 
   test("of time ends all searches that share the work", async () => {
-    const result = await runInParts(answering(slow, {}), 2, 1, { millisecondsMax: 1 });
+    const result = await runInParts(answering(slow, {}), 2, 1, { millisecondsMax: 0 });
     expect(result).toMatchObject({ verdict: "incomplete", limit: "time-limit", generated: 0 });
   });
 });

@@ -28,7 +28,11 @@ export function reportSimulation(console: Console, result: SimulationResult, com
       `${count(runs)} runs ended, ${count(steps)} steps, ${count(distinct)} distinct states`,
   );
   if (found === null) {
-    console.report("Nothing broke. That proves nothing about the states that these runs did not reach.");
+    console.report(
+      runs + steps === 0
+        ? "Incomplete: it was stopped before the first step."
+        : "Nothing broke. That proves nothing about the states that these runs did not reach.",
+    );
     return;
   }
   const trace = result.failure?.trace ?? properties.find(({ verdict }) => verdict === "violated")?.trace;

@@ -4,6 +4,7 @@
  */
 
 import { setImmediate as yieldToEvents } from "node:timers/promises";
+import { prepare } from "../before-search.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { strayTimeout } from "../cluster/timers.ts";
 import type { Part, System } from "../engine/system.ts";
@@ -87,7 +88,9 @@ export async function simulateWith(
   const { seed = 0, stepsMax = STEPS_MAX } = limits;
   const { runsMax = Number.POSITIVE_INFINITY, millisecondsMax = Number.POSITIVE_INFINITY } = limits;
   const started = performance.now();
-  const system = open(subject, undefined);
+  // After Ctrl-C no run begins. The time limit does not count here, since the first run always takes a step.
+  const { prepared } = await prepare(subject, { started, limits: {}, signal });
+  const system = open(prepared, undefined);
   const runs = new Runs(system, stepsMax, seed);
   const coverage = new CoverageLog(system);
   const progress = (): SimulationProgress => ({
