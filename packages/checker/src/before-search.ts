@@ -15,7 +15,7 @@ import { settingUp } from "./subject-error.ts";
 import type { Share } from "./workers/share.ts";
 
 /** When a run began, and all that may end it. */
-interface Bounds {
+export interface Bounds {
   readonly started: number;
   readonly limits: RunLimits;
   readonly signal: AbortSignal | undefined;

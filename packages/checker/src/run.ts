@@ -2,6 +2,7 @@
 
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { prepare, resultBeforeSearch } from "./before-search.ts";
+import type { Bounds } from "./before-search.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import { strayTimeout } from "./cluster/timers.ts";
 import { Explorer } from "./engine/explorer.ts";
@@ -105,12 +106,8 @@ interface Searched {
 }
 
 /** The arguments of `run`, and when the search began. */
-interface Call {
-  readonly started: number;
-  readonly limits: RunLimits;
+interface Call extends Bounds {
   readonly onProgress: (progress: Progress) => void;
-  readonly signal: AbortSignal | undefined;
-  readonly share?: Share | undefined;
 }
 
 async function search(subject: Cluster | Model, system: System, call: Call): Promise<Searched> {

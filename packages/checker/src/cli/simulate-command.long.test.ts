@@ -40,3 +40,27 @@ test("several specs at once are refused", async () => {
   expect(stderr).toContain("locks names several specs (locks/mutex, locks/token); a simulation takes one.");
   expect(code).toBe(EXIT.usage);
 });
+
+test.skipIf(process.platform === "win32")("Ctrl-C before the first step is not a success", async () => {
+  workplace.write(
+    "stopped.ts",
+    `import { cluster, spec } from "@quorate/checker";
+    const state = { durable: 0, volatile: 0 };
+    let isStopped = false;
+    // The first calls find the forged messages. That takes many turns, since each step is slow and leads to a new state.
+    function step(_, { volatile }) {
+      if (!isStopped) process.kill(process.pid, "SIGINT");
+      isStopped = true;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 110);
+      return { state: { ...state, volatile: volatile + 1 }, effects: [] };
+    }
+    const node = { protocol: { name: "greeting", initial: () => 0, start: () => ({ state, effects: [] }), step }, config: null };
+    const nodes = { ada: node, bob: node, eve: node };
+    const clients = { client: { to: ["ada"], requests: Array(10).fill({ type: "go" }) } };
+    const build = () => cluster({ nodes, clients, faults: { byzantine: ["eve"] }, always: { isTrue: () => true } });
+    export default spec({ about: "Stops itself.", build });`,
+  );
+  const { stdout, code } = await workplace.check("simulate", "stopped.ts", "--runs", "1");
+  expect(stdout).toContain("Incomplete: it was stopped before the first step.");
+  expect(code).toBe(EXIT.incomplete);
+});

@@ -200,12 +200,6 @@ program.allowExcessArguments().action((_options, { args: [word] }: Command) => {
 // Deprecation warnings are for developers. gRPC's client causes one for each server address.
 process.noDeprecation = true;
 
-// The reader may close the pipe, as `head` does.
-process.stdout.on("error", (error: NodeJS.ErrnoException) => {
-  if (error.code !== "EPIPE") throw error;
-  process.exit(EXIT.ok);
-});
-
 /** Resolves once the command has ended, with `process.exitCode` set. */
 export const ended: Promise<unknown> = program.parseAsync().catch(async (error: unknown) => {
   if (error instanceof CommanderError) {
