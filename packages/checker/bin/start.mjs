@@ -62,9 +62,11 @@ async function compiledSources() {
   return Object.keys(all).length > 0 ? all : await compiledModules("check-without-specs", own);
 }
 
+/** Without single files of `src`: each beginning divides the compiled code further, and a start has to load all parts. */
 function exportsOf(manifest) {
-  const paths = Object.values(JSON.parse(readFileSync(manifest, "utf8")).exports);
-  return paths.filter((path) => path.endsWith(".ts")).map((path) => new URL(path, manifest).href);
+  return Object.entries(JSON.parse(readFileSync(manifest, "utf8")).exports)
+    .filter(([name, path]) => !name.startsWith("./src/") && path.endsWith(".ts"))
+    .map(([, path]) => new URL(path, manifest).href);
 }
 
 function specs() {

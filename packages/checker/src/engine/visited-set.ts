@@ -222,7 +222,7 @@ function emptyTables(slots: number, isShared: boolean): Tables {
 }
 
 /** A tag that differs for most fingerprints: the lowest byte, or 255 if that is 0, since 0 means an empty slot. */
-function tagOf(lo: number): number {
+export function tagOf(lo: number): number {
   const tag = lo & 255;
   return tag === 0 ? 255 : tag;
 }

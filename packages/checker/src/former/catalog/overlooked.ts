@@ -1,0 +1,1 @@
+export { misnamedIn as overlookedIn } from "../../catalog/misnamed-files.ts";

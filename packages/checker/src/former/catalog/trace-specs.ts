@@ -1,0 +1,1 @@
+export { findRecordingSpec as findTraceSpec } from "../../catalog/recording-specs.ts";

@@ -1,0 +1,1 @@
+export { SleepSets as Sleepers } from "../../cluster/sleep-sets.ts";

@@ -1,0 +1,2 @@
+export * from "../../engine/explorer.ts";
+export { emptyCursor } from "../../engine/system.ts";

@@ -1,0 +1,1 @@
+export { keepEngineWarm as keepEngine } from "../keep-engine-warm.ts";

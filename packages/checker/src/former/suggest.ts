@@ -1,0 +1,1 @@
+export { didYouMean } from "@quorate/core/words";

@@ -1,0 +1,2 @@
+export { Deviation, placeText, RecordingError as TraceError } from "../../../recording/deviation.ts";
+export type { DeviationKind, Place } from "../../../recording/deviation.ts";

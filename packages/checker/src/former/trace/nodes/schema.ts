@@ -1,0 +1,1 @@
+export { recordingRecord as traceRecord } from "../../../recording/schema.ts";

@@ -1,0 +1,7 @@
+import { lastCall } from "../../values/purity.ts";
+
+export * from "../../values/purity.ts";
+
+export function functionCalled(): string {
+  return lastCall.name;
+}
