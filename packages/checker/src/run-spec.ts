@@ -1,5 +1,6 @@
 /** Runs a user's spec, and reports its faults as the user's errors, not as the checker's. */
 
+import { errorText } from "@quorate/core/words";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Expectation } from "./manifest.ts";
 import type { Model } from "./model/model.ts";
@@ -64,8 +65,7 @@ export function buildSpec(title: string, spec: Spec, parameters: ParameterValues
     const subject: Cluster | Model | undefined = givenAtOnce(spec.build(parameters));
     if (subject?.kind === "cluster" || subject?.kind === "model") return subject;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UserError(EXIT.load, `${title} can't be built: ${reason}`);
+    throw new UserError(EXIT.load, `${title} can't be built: ${errorText(error)}`);
   }
   throw new UserError(EXIT.load, `${title} can't be built: its build must return cluster(...) or model(...).`);
 }

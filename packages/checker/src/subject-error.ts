@@ -1,3 +1,5 @@
+import { errorText } from "@quorate/core/words";
+
 /** A state space that can't be explored, and not because one of its functions failed. */
 export class SubjectError extends Error {
   override readonly name = "SubjectError";
@@ -21,5 +23,5 @@ export function settingUp<T>(work: () => T): T {
 
 /** An error's message, to be continued. */
 export function reasonOf(error: unknown): string {
-  return (error instanceof Error ? error.message : String(error)).replace(/\.$/, "");
+  return errorText(error).replace(/\.$/, "");
 }

@@ -1,3 +1,4 @@
+import { errorText } from "@quorate/core/words";
 import type { PeerLog } from "./peers/index.ts";
 
 /** Closes parts of a node one after the other. If one fails, logs that and continues. */
@@ -9,7 +10,7 @@ export async function endAll(
     try {
       await end();
     } catch (error) {
-      log.warn({ reason: error instanceof Error ? error.message : String(error) }, `${what} has failed`);
+      log.warn({ reason: errorText(error) }, `${what} has failed`);
     }
   }
 }

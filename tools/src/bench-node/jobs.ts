@@ -5,6 +5,7 @@
  */
 
 import { setTimeout as pause } from "node:timers/promises";
+import { errorText } from "@quorate/core/words";
 import { Connection } from "./grpc.ts";
 import { OtherClient } from "./other-client.ts";
 import { progressOf, say } from "./progress.ts";
@@ -132,7 +133,7 @@ async function observed(servers: Servers, place: number, asked: number, act: () 
   const stolenPercent = watchStolenTime();
   const error = await act().then(
     () => null,
-    (reason: unknown) => (reason instanceof Error ? reason.message : String(reason)),
+    (reason: unknown) => errorText(reason),
   );
   const seconds = (performance.now() - start) / 1_000;
   const pauseMs = await other.stop();

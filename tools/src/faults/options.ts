@@ -1,6 +1,7 @@
 /** Reads the command line. */
 
 import { parseArgs } from "node:util";
+import { errorText } from "@quorate/core/words";
 import { abilitiesOf, protocolNames } from "@quorate/node";
 import { CLIENTS, CLIENT_NAMES } from "./clients/index.ts";
 import type { ClientName } from "./clients/index.ts";
@@ -107,7 +108,7 @@ function valuesOf(args: readonly string[]): Values {
   try {
     return parseArgs({ args: [...args], options: { ...options, ...flags } }).values;
   } catch (error) {
-    throw new WordsError(error instanceof Error ? error.message : String(error));
+    throw new WordsError(errorText(error));
   }
 }
 

@@ -6,6 +6,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { errorText } from "@quorate/core/words";
 import { abilitiesOf } from "@quorate/node";
 import { CLIENTS } from "./clients/index.ts";
 import type { ClientName, Verdict, Workload } from "./clients/index.ts";
@@ -158,7 +159,7 @@ class Run {
       if (!this.#hasFoundBugs) await this.#last();
     } catch (error) {
       // No fault affects the members any more, and they had a minute to answer.
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       this.#violations.push({ of: "progress", text: reason + overloadText() });
       // They would not react to a normal stop either.
       await Promise.all(cluster.running.map((name) => cluster.kill(name)));

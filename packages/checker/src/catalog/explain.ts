@@ -1,3 +1,4 @@
+import { errorText } from "@quorate/core/words";
 import * as z from "zod";
 
 /**
@@ -9,7 +10,7 @@ export function explainManifestError(error: unknown, text = ""): string {
   if (error instanceof z.ZodError) {
     return error.issues.map(({ path, message }) => `\n  ${path.join(".") || "(the whole)"}: ${message}`).join("");
   }
-  const message = error instanceof Error ? error.message : String(error);
+  const message = errorText(error);
   const [, position] = / at position (\d+)$/.exec(message) ?? [];
   if (position === undefined || text === "") return message;
   return `${message} (line ${text.slice(0, Number(position)).split("\n").length})`;

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { errorText } from "@quorate/core/words";
 import type { Plugin } from "esbuild";
 import { esbuild } from "../esbuild.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -42,8 +43,10 @@ export async function hashOfSources(
       .update(bundle.outputFiles[0]?.contents ?? "")
       .digest("hex");
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UserError(EXIT.load, `The sources of ${files.join(", ")} can't be read for ${purpose}: ${reason}`);
+    throw new UserError(
+      EXIT.load,
+      `The sources of ${files.join(", ")} can't be read for ${purpose}: ${errorText(error)}`,
+    );
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { relative } from "node:path";
+import { errorText } from "@quorate/core/words";
 import { createPathsMatcher, getTsconfig } from "get-tsconfig";
 import { esbuild } from "../esbuild.ts";
 
@@ -30,6 +31,6 @@ async function faultFor(reason: string): Promise<string | null> {
 
 function reasonOf(error: unknown): string {
   if (error instanceof TypeError) return `they have to be lists by name, such as { "@/*": ["./src/*"] }`;
-  const text = error instanceof Error ? error.message : String(error);
+  const text = errorText(error);
   return text.replace(/^Transform failed with \d+ errors?:\n/, "").replaceAll(/<?tsconfig\.json>?:(?=\d)/g, "line ");
 }

@@ -5,6 +5,7 @@
 
 import { existsSync, rmSync } from "node:fs";
 import { dirname } from "node:path";
+import { errorText } from "@quorate/core/words";
 import type { Explorer, SavedSearch } from "../engine/explorer.ts";
 import type { System } from "../engine/system.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
@@ -82,7 +83,7 @@ export class Checkpoints {
       this.#write(now);
       this.#failure = null;
     } catch (error) {
-      this.#failure = reasonOf(error);
+      this.#failure = errorText(error);
       if (!existsSync(this.#place.file)) throw new CheckpointError(`the checkpoint can't be saved: ${this.#failure}`);
     }
     this.#savedAt = performance.now();
@@ -115,7 +116,7 @@ export class Checkpoints {
       read = readArrays(file, (head) => this.#accepted(head as Head));
     } catch (error) {
       if (error instanceof CheckpointError) throw error;
-      throw new CheckpointError(`${file} is not a checkpoint: ${reasonOf(error)}; name another file`);
+      throw new CheckpointError(`${file} is not a checkpoint: ${errorText(error)}; name another file`);
     }
     const { memory, missingFields = [], search, seconds } = read.head;
     this.#system.memory?.load(memory);
@@ -135,8 +136,4 @@ export class Checkpoints {
       `the checkpoint ${file} is of a search that differs in its ${other.join(" and ")}; ${advice}`,
     );
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -2,6 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { errorText } from "@quorate/core/words";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { isGood } from "./outcome.ts";
@@ -14,8 +15,10 @@ export function writeJunit(file: string, outcomes: readonly Outcome[]): void {
     makeFolder(dirname(file));
     writeFileSync(file, junitXml(outcomes));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UserError(EXIT.system, `The results can't be saved: ${reason}. Name another file with --junit.`);
+    throw new UserError(
+      EXIT.system,
+      `The results can't be saved: ${errorText(error)}. Name another file with --junit.`,
+    );
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { mkdtempSync, rmdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { errorText } from "@quorate/core/words";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { Model } from "../model/model.ts";
 import type { Console } from "../report/console.ts";
@@ -40,8 +41,7 @@ function tryToWriteTo(folder: string): void {
   try {
     rmdirSync(mkdtempSync(join(folder, "quorate-check-")));
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UserError(EXIT.usage, `The search can't write to the folder ${folder} of --disk: ${reason}`);
+    throw new UserError(EXIT.usage, `The search can't write to the folder ${folder} of --disk: ${errorText(error)}`);
   }
 }
 

@@ -3,6 +3,7 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
+import { errorText } from "@quorate/core/words";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { commandLine } from "../report/command-line.ts";
@@ -33,10 +34,7 @@ export function initCommand(name: string, { specs }: { readonly specs?: string }
       writeFileSync(join(folder, file), text.replaceAll("SPEC", name));
     }
   } catch (error) {
-    throw new UserError(
-      EXIT.system,
-      `The spec can't be written: ${error instanceof Error ? error.message : String(error)}.`,
-    );
+    throw new UserError(EXIT.system, `The spec can't be written: ${errorText(error)}.`);
   }
   const console = openConsole(false);
   const command = (...words: readonly string[]): string => console.colors.bold(commandLine(words, specs));

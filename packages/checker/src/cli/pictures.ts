@@ -1,6 +1,7 @@
 /** Saves counterexamples as pictures. */
 
 import { existsSync, openSync, readSync, closeSync, statSync } from "node:fs";
+import { errorText } from "@quorate/core/words";
 import type { Cluster } from "../cluster/cluster.ts";
 import { claimOf } from "../diagram/claim.ts";
 import type { Diagram } from "../diagram/diagram.ts";
@@ -85,7 +86,7 @@ export async function savePicture(
       ...(mermaid !== undefined && save(mermaid, mermaidText(diagram)) ? { mermaid } : {}),
     };
   } catch (error) {
-    warn(error instanceof Error ? error.message : String(error));
+    warn(errorText(error));
     return {};
   }
 }

@@ -1,6 +1,7 @@
 /** `quorate-check run` runs one or several specs with a full report. */
 
 import { setImmediate as yieldToEvents } from "node:timers/promises";
+import { errorText } from "@quorate/core/words";
 import { readManifest, selectIn } from "../catalog/catalog.ts";
 import type { Selection, SpecFiles } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
@@ -291,7 +292,7 @@ async function enginesFor(
   } catch (error) {
     // Ctrl-C also reaches the bundler's process, which may end before this process gets the signal.
     await yieldToEvents();
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = errorText(error);
     if (!signal.aborted)
       console.note(`quorate-check: warning: this run may be slower, since its engine can't be bundled: ${reason}`);
     return undefined;

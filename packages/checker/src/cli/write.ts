@@ -1,5 +1,6 @@
 import { closeSync, openSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
+import { errorText } from "@quorate/core/words";
 import { makeFolder } from "../folders.ts";
 
 /** Writes a file piece by piece, and makes its folder. @returns the reason if it can't be written, else null */
@@ -14,6 +15,6 @@ export function write(file: string, pieces: Iterable<string>): string | null {
     }
     return null;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return errorText(error);
   }
 }

@@ -1,5 +1,7 @@
 /** Failures of the disk. */
 
+import { errorText } from "@quorate/core/words";
+
 /** The disk can't be used: files are missing, or can't be read. */
 export class DiskError extends Error {}
 
@@ -11,7 +13,7 @@ export function withDisk<T>(work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw codeOf(error) === null ? error : new DiskError(`the disk failed: ${reasonOf(error)}`, { cause: error });
+    throw codeOf(error) === null ? error : new DiskError(`the disk failed: ${errorText(error)}`, { cause: error });
   }
 }
 
@@ -21,15 +23,11 @@ export function toDisk<T>(work: () => T): T {
     return work();
   } catch (error) {
     const code = codeOf(error);
-    throw code === null || code === "ENOENT" ? error : new WriteError(reasonOf(error), { cause: error });
+    throw code === null || code === "ENOENT" ? error : new WriteError(errorText(error), { cause: error });
   }
 }
 
 /** The code of a system's error; null if it is another one. */
 function codeOf(error: unknown): string | null {
   return error instanceof Error && "syscall" in error && "code" in error ? String(error.code) : null;
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

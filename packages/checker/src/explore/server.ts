@@ -6,6 +6,7 @@
 import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { json } from "node:stream/consumers";
+import { errorText } from "@quorate/core/words";
 import * as z from "zod";
 import { EXIT, UserError } from "../exit.ts";
 import type { Asset } from "./assets.ts";
@@ -40,7 +41,7 @@ export interface Served {
 export async function serve(session: Explored, assets: ReadonlyMap<string, Asset>, port: number): Promise<Served> {
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
     handle(session, assets, request, response).catch((error: unknown) => {
-      send(response, 400, error instanceof Error ? error.message : String(error));
+      send(response, 400, errorText(error));
     });
   };
   for (let attempt = 1; ; attempt++) {
@@ -55,7 +56,7 @@ export async function serve(session: Explored, assets: ReadonlyMap<string, Asset
       await closeAll(servers);
       const isTaken = codeOf(error) === "EADDRINUSE";
       if (isTaken && port === 0 && attempt < ATTEMPTS) continue;
-      const reason = isTaken ? "is taken" : `can't be used (${error instanceof Error ? error.message : String(error)})`;
+      const reason = isTaken ? "is taken" : `can't be used (${errorText(error)})`;
       throw new UserError(EXIT.usage, `Port ${port} ${reason}. Without --port, any free one is used.`);
     }
   }
@@ -126,7 +127,7 @@ async function sendPlace(session: Explored, request: PlaceRequest, response: Ser
   try {
     send(response, 200, JSON.stringify(await session.place(request)), "application/json");
   } catch (error) {
-    send(response, 422, error instanceof Error ? error.message : String(error));
+    send(response, 422, errorText(error));
   }
 }
 

@@ -2,6 +2,7 @@
 
 import { relative } from "node:path";
 import type { Worker } from "node:worker_threads";
+import { errorText } from "@quorate/core/words";
 import { watch } from "chokidar";
 import type { FSWatcher } from "chokidar";
 import { moduleAt, startThread } from "../workers/thread.ts";
@@ -98,7 +99,7 @@ export class Session {
       this.#search();
       if (!sources.isComplete) await this.#watchSources();
     } catch (error) {
-      this.#update({ changed, fault: error instanceof Error ? error.message : String(error) });
+      this.#update({ changed, fault: errorText(error) });
       if (!sources.isComplete) this.#awaitMissing(sources);
     }
   }

@@ -1,6 +1,7 @@
 /** The thread that computes states for the page. A function of the spec that does not return stops neither the server nor the search. */
 
 import { parentPort, workerData } from "node:worker_threads";
+import { errorText } from "@quorate/core/words";
 import { returnsWithin } from "../call-timeout.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { open, SubjectError } from "../run.ts";
@@ -49,7 +50,7 @@ try {
     try {
       post({ type: "place", id, place: inTime(() => walk.place(request)) });
     } catch (error) {
-      post({ type: "fault", id, text: error instanceof Error ? error.message : String(error) });
+      post({ type: "fault", id, text: errorText(error) });
     }
   });
   post({ type: "ready", title, about: spec.about });

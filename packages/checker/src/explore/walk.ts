@@ -1,5 +1,6 @@
 /** Follows paths through a state space, and describes each state with all that can happen next. */
 
+import { errorText } from "@quorate/core/words";
 import { diagramOf } from "../diagram/from-trace.ts";
 import type { Diagram } from "../diagram/diagram.ts";
 import type { ActionDescription, StateDescription, System } from "../engine/system.ts";
@@ -133,7 +134,7 @@ export class Walk {
         else system.successors(sink);
       } catch (error) {
         // The steps found before are still possible.
-        obstacles.push(error instanceof Error ? error.message : String(error));
+        obstacles.push(errorText(error));
       }
     });
     const actions = successors.map(({ action, detail }) =>

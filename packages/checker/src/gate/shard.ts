@@ -7,6 +7,7 @@ import { createHash } from "node:crypto";
 import { existsSync, writeFileSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import { stripVTControlCharacters } from "node:util";
+import { errorText } from "@quorate/core/words";
 import { InvalidArgumentError } from "commander";
 import { hashOfSources } from "../catalog/sources.ts";
 import type { Console } from "../report/console.ts";
@@ -227,8 +228,10 @@ export class ShardRun {
       makeFolder(dirname(this.#file));
       writeFileSync(this.#file, text, { flag });
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new UserError(EXIT.system, `The results can't be saved: ${reason}. Name another file with --results.`);
+      throw new UserError(
+        EXIT.system,
+        `The results can't be saved: ${errorText(error)}. Name another file with --results.`,
+      );
     }
   }
 }

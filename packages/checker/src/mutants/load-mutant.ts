@@ -4,6 +4,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, extname, join, relative, resolve } from "node:path";
+import { errorText } from "@quorate/core/words";
 import type { Loader, Plugin } from "esbuild";
 import { esbuild } from "../esbuild.ts";
 import { asSpec } from "../catalog/load.ts";
@@ -95,8 +96,7 @@ function fileOf(mutantsFile: string, file: string): string {
 
 /** The edited source can't be loaded. */
 function unusable({ id }: Mutant, error: unknown): UserError {
-  const reason = error instanceof Error ? error.message : String(error);
-  return new UserError(EXIT.expectation, `Mutant ${id} can't be loaded with its edit: ${reason}`);
+  return new UserError(EXIT.expectation, `Mutant ${id} can't be loaded with its edit: ${errorText(error)}`);
 }
 
 /** One edit of one file, made while the file is bundled. */

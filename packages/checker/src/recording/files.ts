@@ -4,6 +4,7 @@ import { closeSync, existsSync, fstatSync, openSync, readdirSync, readSync, real
 import { basename, dirname, join } from "node:path";
 import type { NodeId } from "@quorate/core";
 import type { HeaderRecord, NodeRecord } from "@quorate/core/recording";
+import { errorText } from "@quorate/core/words";
 import * as z from "zod";
 import { explainManifestError } from "../catalog/explain.ts";
 import { notARecord, RecordingError } from "./deviation.ts";
@@ -112,7 +113,7 @@ function entriesBeside(file: string): readonly string[] {
   try {
     return readdirSync(dirname(file));
   } catch (error) {
-    const why = `The folder of ${file} can't be searched for its parts: ${reasonOf(error)}`;
+    const why = `The folder of ${file} can't be searched for its parts: ${errorText(error)}`;
     throw new RecordingError(`${why}. Copy the recordings to a folder that can be read.`);
   }
 }
@@ -127,12 +128,8 @@ function whyUnreadable(path: string): string | null {
     closeSync(openSync(path, "r"));
     return null;
   } catch (error) {
-    return `can't be opened: ${reasonOf(error)}`;
+    return `can't be opened: ${errorText(error)}`;
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 /** Each file once, under the first of its names. */

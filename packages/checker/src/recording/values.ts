@@ -1,6 +1,7 @@
 import type { Plain } from "@quorate/core";
 import { fromJson } from "@quorate/core/recording";
 import type { Json } from "@quorate/core/recording";
+import { errorText } from "@quorate/core/words";
 import { notARecord } from "./deviation.ts";
 import type { Place } from "./deviation.ts";
 
@@ -13,6 +14,6 @@ export function valueAt(json: Json, field: string, { file, line }: Place): Plain
   try {
     return fromJson(json);
   } catch (error) {
-    throw notARecord(file, line, `\n  ${field}: ${error instanceof Error ? error.message : String(error)}`);
+    throw notARecord(file, line, `\n  ${field}: ${errorText(error)}`);
   }
 }

@@ -1,5 +1,6 @@
 /** Creates a span for each client call. */
 
+import { errorText } from "@quorate/core/words";
 import type { Spans } from "../telemetry/spans.ts";
 import type { NamedMethod } from "./methods.ts";
 import { codeName, CODE } from "./status.ts";
@@ -15,7 +16,7 @@ export function spanned([path, method]: NamedMethod, spans: Spans): NamedMethod 
         span.end(null);
         return response;
       } catch (error) {
-        span.end(error instanceof Error ? error.message : String(error));
+        span.end(errorText(error));
         throw error;
       }
     };

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 // The whole package would also parse `.proto` files.
+import { errorText } from "@quorate/core/words";
 import protobuf from "protobufjs/light.js";
 import { TXN_NESTING_MAX } from "../store/index.ts";
 import { CODE, StatusError } from "./status.ts";
@@ -36,8 +37,7 @@ function decoder<Message extends object>(name: string): Decode<Message> {
       // Types don't exist at run time; only the name selects the right one.
       return type.decode(bytes) as Message;
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      throw new StatusError({ code: CODE.internal, message: `grpc: error unmarshalling request: ${reason}` });
+      throw new StatusError({ code: CODE.internal, message: `grpc: error unmarshalling request: ${errorText(error)}` });
     }
   };
 }

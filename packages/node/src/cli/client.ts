@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { Client, credentials, Metadata, status } from "@grpc/grpc-js";
 import type { ChannelCredentials, MethodDefinition, ServiceError } from "@grpc/grpc-js";
+import { errorText } from "@quorate/core/words";
 import type { z } from "zod";
 import { loadDefinition } from "../api/definition.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -274,10 +275,9 @@ function channelCredentials(tls: Credentials, { caFile, certFile, keyFile }: Con
     });
   } catch (error) {
     const files = [caFile, certFile, keyFile].filter((file) => file !== null).join(", ");
-    const reason = error instanceof Error ? error.message : String(error);
     throw new UserError(
       EXIT.configuration,
-      `These files can't be used together: ${files} (${reason}). --cacert and --cert are certificates in PEM format, and --key ` +
+      `These files can't be used together: ${files} (${errorText(error)}). --cacert and --cert are certificates in PEM format, and --key ` +
         "is the private key of --cert.",
     );
   }
@@ -288,7 +288,6 @@ function read(flag: string, file: string | null): Buffer | null {
   try {
     return readFileSync(file);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UserError(EXIT.configuration, `${flag} is ${file}, which can't be read: ${reason}.`);
+    throw new UserError(EXIT.configuration, `${flag} is ${file}, which can't be read: ${errorText(error)}.`);
   }
 }

@@ -1,6 +1,7 @@
 /** `quorate cluster` runs several members as separate processes until Ctrl-C. */
 
 import { join } from "node:path";
+import { errorText } from "@quorate/core/words";
 import pc from "picocolors";
 import { LocalMember } from "./local-member.ts";
 import type { LocalMemberPlan } from "./local-member.ts";
@@ -31,8 +32,7 @@ export async function clusterCommand(options: ClusterOptions): Promise<ExitCode>
   try {
     makeFolder(options.dataDir, 0o700);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new UserError(EXIT.storage, `--data-dir is ${options.dataDir}, which can't be made: ${reason}.`);
+    throw new UserError(EXIT.storage, `--data-dir is ${options.dataDir}, which can't be made: ${errorText(error)}.`);
   }
   const note = compareWithData(options.dataDir, plans);
   if (note !== null) process.stderr.write(`${note}\n`);

@@ -2,6 +2,7 @@
 
 import { createReadStream, existsSync } from "node:fs";
 import { createInterface } from "node:readline";
+import { errorText } from "@quorate/core/words";
 import * as z from "zod";
 import { partPath } from "../recording/parts.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -76,7 +77,7 @@ async function read(file: string): Promise<Part> {
     }
   } catch (error) {
     if (error instanceof UserError) throw error;
-    throw new UserError(EXIT.data, `${file} can't be read: ${error instanceof Error ? error.message : String(error)}.`);
+    throw new UserError(EXIT.data, `${file} can't be read: ${errorText(error)}.`);
   }
   if (part.node === "") throw new UserError(EXIT.data, `${file} is not a recording: its first line is not a header.`);
   return part;

@@ -1,5 +1,6 @@
 /** `quorate serve` runs a member with its flags until it is stopped. */
 
+import { errorText } from "@quorate/core/words";
 import { startCompilingLittle } from "../compiler.ts";
 import { loadOptions } from "../config/load.ts";
 import type { NodeOptions } from "../config/options.ts";
@@ -90,10 +91,9 @@ function logOf({ logLevel, logOutputs, name }: NodeOptions): NodeLog {
   try {
     return createLogger({ level: logLevel, outputs: logOutputs, member: name });
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
     throw new UserError(
       EXIT.configuration,
-      `--log-outputs is ${logOutputs.join(",")}, which can't be written to: ${reason}.`,
+      `--log-outputs is ${logOutputs.join(",")}, which can't be written to: ${errorText(error)}.`,
     );
   }
 }

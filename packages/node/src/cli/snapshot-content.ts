@@ -1,6 +1,7 @@
 /** Opens a snapshot file for the commands that read one. */
 
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
+import { errorText } from "@quorate/core/words";
 import { readSnapshotFile, SnapshotFileError } from "../server/snapshot-reader.ts";
 import type { SnapshotContent } from "../server/snapshot-reader.ts";
 
@@ -27,7 +28,7 @@ function opened(path: string): number {
   try {
     return openSync(path, "r");
   } catch (error) {
-    throw new SnapshotFileError(`${path} can't be read: ${reasonOf(error)}.`);
+    throw new SnapshotFileError(`${path} can't be read: ${errorText(error)}.`);
   }
 }
 
@@ -35,12 +36,8 @@ function contentOf(path: string, read: () => SnapshotContent): SnapshotContent {
   try {
     return read();
   } catch (error) {
-    throw new SnapshotFileError(`${path} is not a snapshot: ${reasonOf(error)}`);
+    throw new SnapshotFileError(`${path} is not a snapshot: ${errorText(error)}`);
   }
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 function readAt(file: number, from: number, length: number): Buffer {

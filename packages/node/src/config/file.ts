@@ -9,7 +9,7 @@ import { FLAG_NAMES, isFlagName } from "./flags.ts";
 import type { FlagName } from "./flags.ts";
 import type { Given } from "./given.ts";
 import { ConfigError } from "./problems.ts";
-import { didYouMean } from "@quorate/core/words";
+import { didYouMean, errorText } from "@quorate/core/words";
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]);
 const entry = z.union([scalar, z.array(scalar), z.null()]);
@@ -84,8 +84,7 @@ function read(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
-    throw new ConfigError([`--config-file ${path} can't be read: ${reason}.`]);
+    throw new ConfigError([`--config-file ${path} can't be read: ${errorText(error)}.`]);
   }
 }
 

@@ -2,6 +2,7 @@
 
 import type { Socket } from "node:net";
 import type { NodeId, Plain } from "@quorate/core";
+import { errorText } from "@quorate/core/words";
 import { memberFault, nameFault } from "../security/names.ts";
 import type { TlsIdentity } from "../security/tls.ts";
 import { FrameError, frameOf } from "./frames.ts";
@@ -225,7 +226,7 @@ export class AcceptedConnection {
       frame = frameOf("answer", { number, body: await peers.onAsk(from, question) });
       if (frame.length > limits.frameMax) throw new Error("the answer is longer than a frame may be");
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       peers.log.debug({ from, reason }, "a question was refused");
       frame = frameOf("failure", { number, reason: shortened(reason) });
     }

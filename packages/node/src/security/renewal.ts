@@ -4,6 +4,7 @@
  */
 
 import { X509Certificate } from "node:crypto";
+import { errorText } from "@quorate/core/words";
 import { subjectOf } from "./bundle.ts";
 import { firstToExpire } from "./expiry.ts";
 import type { Expiry } from "./expiry.ts";
@@ -94,7 +95,7 @@ export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewe
       const texts = await readTls(files);
       if (!isStopped) take(texts);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
+      const reason = errorText(error);
       if (!isStopped) complain(reason, reason);
     }
     if (isStopped) return;

@@ -8,6 +8,7 @@ import type { KeyObject } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
 import { createSecureContext } from "node:tls";
 import type { ConnectionOptions, TlsOptions as NodeTlsOptions } from "node:tls";
+import { errorText } from "@quorate/core/words";
 import { blocksOf, subjectOf, trustedOf } from "./bundle.ts";
 
 export type TlsFiles = {
@@ -114,7 +115,7 @@ export function identityOf(
     createSecureContext(contextOf(tls));
   } catch (error) {
     throw new TlsError(
-      `${[certFile, keyFile, trustedCaFile, crlFile].filter(Boolean).join(", ")}: ${reasonOf(error)}.`,
+      `${[certFile, keyFile, trustedCaFile, crlFile].filter(Boolean).join(", ")}: ${errorText(error)}.`,
     );
   }
   return tls;
@@ -139,7 +140,7 @@ async function readPem(file: string, what: string): Promise<string> {
   try {
     text = await readFile(file, "utf8");
   } catch (error) {
-    throw new TlsError(`The ${what} ${file} can't be read: ${reasonOf(error)}.`);
+    throw new TlsError(`The ${what} ${file} can't be read: ${errorText(error)}.`);
   }
   if (text.includes("-----BEGIN ")) return text;
   throw new TlsError(`The ${what} ${file} is not in PEM: it has no line "-----BEGIN ...". openssl converts it.`);
@@ -155,7 +156,7 @@ function certificatesOf(file: string, pem: string): readonly X509Certificate[] {
     try {
       return new X509Certificate(block);
     } catch (error) {
-      throw new TlsError(`Certificate ${index + 1} in ${file} can't be read: ${reasonOf(error)}.`);
+      throw new TlsError(`Certificate ${index + 1} in ${file} can't be read: ${errorText(error)}.`);
     }
   });
 }
@@ -165,7 +166,7 @@ function privateKeyOf(file: string, pem: string): KeyObject {
     return createPrivateKey(pem);
   } catch (error) {
     throw new TlsError(
-      `${file} contains no private key, or one with a passphrase, which is not supported: ${reasonOf(error)}.`,
+      `${file} contains no private key, or one with a passphrase, which is not supported: ${errorText(error)}.`,
     );
   }
 }
@@ -174,10 +175,6 @@ function validityFault({ validFrom, validTo }: X509Certificate, now: Date): stri
   if (now > new Date(validTo)) return `has expired on ${validTo}; now is ${now.toUTCString()}. Make a new one.`;
   if (now >= new Date(validFrom)) return null;
   return `is valid from ${validFrom} on; now is ${now.toUTCString()}. Check the machine's clock, or wait.`;
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }
 
 type ContextOptions = Pick<ConnectionOptions, "cert" | "key" | "ca" | "crl" | "minVersion">;

@@ -3,6 +3,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Plain } from "@quorate/core";
+import { errorText } from "@quorate/core/words";
 import { clusterIdOf, memberIdOf } from "../config/ids.ts";
 import type { InitialMember, NodeOptions } from "../config/options.ts";
 import { isSameSet } from "../same-set.ts";
@@ -157,7 +158,7 @@ async function joinCluster(options: BootstrapOptions, ask: AskCluster): Promise<
       // This member has started before. If it was removed and added again, another member may have a newer list.
       earlier ??= identity;
     } catch (error) {
-      complaints.push(`${asked}: ${error instanceof Error ? error.message : String(error)}`);
+      complaints.push(`${asked}: ${errorText(error)}`);
     }
   }
   if (earlier !== null) return earlier;

@@ -2,6 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { errorText } from "@quorate/core/words";
 import * as z from "zod";
 import { clusterIdOf } from "../config/ids.ts";
 import { memberSchema } from "../store/commands.ts";
@@ -52,7 +53,7 @@ export function readIdentity(directory: string): Identity | null {
     text = readFileSync(path, "utf8");
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
-    throw new IdentityError(`${path} can't be read: ${error instanceof Error ? error.message : String(error)}.`);
+    throw new IdentityError(`${path} can't be read: ${errorText(error)}.`);
   }
   let value: unknown;
   try {

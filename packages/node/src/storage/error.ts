@@ -1,3 +1,4 @@
+import { errorText } from "@quorate/core/words";
 import { hasRoom } from "./room.ts";
 
 /**
@@ -62,7 +63,7 @@ export function withLastStep(error: unknown, lastStep: string): unknown {
 }
 
 function errorOf(directory: string, doing: string, cause: unknown, isFull: boolean): StorageError {
-  const said = cause instanceof Error ? cause.message : String(cause);
+  const said = errorText(cause);
   if (isFull) {
     const mend = "Make room on its disk, or raise the limit on the size of files, and";
     const advice = `No room in ${directory}: ${doing} failed (${said}). ${mend}`;

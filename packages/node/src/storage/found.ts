@@ -1,6 +1,7 @@
 /** Converts the content of a directory to the data that storage keeps in memory. */
 
 import type { Plain } from "@quorate/core";
+import { errorText } from "@quorate/core/words";
 import type { PlainPage } from "../pages/page.ts";
 import type { Contents } from "./contents.ts";
 import { corrupt } from "./error.ts";
@@ -88,7 +89,6 @@ function joined<D>(directory: string, layout: Layout<D>, parts: Parts): D {
   try {
     return layout.join(parts);
   } catch (error) {
-    const said = error instanceof Error ? error.message : String(error);
-    throw corrupt(directory, `its records are not a state of ${layout.format}: ${said}`, { cause: error });
+    throw corrupt(directory, `its records are not a state of ${layout.format}: ${errorText(error)}`, { cause: error });
   }
 }

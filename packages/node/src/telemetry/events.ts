@@ -1,5 +1,6 @@
 /** Counts and logs a member's events. */
 
+import { errorText } from "@quorate/core/words";
 import type { MemberEvents, Shortage } from "../server/member-options.ts";
 import type { NodeLog } from "./log.ts";
 import type { MemberMetrics } from "./metrics.ts";
@@ -59,7 +60,7 @@ export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents
     },
     onSetback(what, error) {
       metrics.onSetback();
-      log.warn({ reason: error instanceof Error ? error.message : String(error) }, what);
+      log.warn({ reason: errorText(error) }, what);
     },
   };
 }

@@ -1,5 +1,6 @@
 /** A member's health in etcd's terms (`server/etcdserver/api/etcdhttp/health.go`, github etcd-io/etcd). */
 
+import { errorText } from "@quorate/core/words";
 import type { Backend } from "../server/backend.ts";
 import { alarmsOf } from "../store/index.ts";
 
@@ -34,7 +35,7 @@ export async function healthOf(source: HealthSource, { serializable, exclude }: 
   try {
     await source.linearize();
   } catch (error) {
-    return { isHealthy: false, reason: `QGET ERROR:${error instanceof Error ? error.message : String(error)}` };
+    return { isHealthy: false, reason: `QGET ERROR:${errorText(error)}` };
   }
   return { isHealthy: true };
 }

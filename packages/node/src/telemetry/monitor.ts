@@ -3,6 +3,7 @@
 import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { errorText } from "@quorate/core/words";
 import type { Registry } from "prom-client";
 import { hostToListenOn } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
@@ -70,7 +71,7 @@ async function respond(options: MonitorOptions, request: IncomingMessage, respon
   const { status, type, body } = await answerTo(options, request).catch((error: unknown): Answer => ({
     status: 500,
     type: TEXT,
-    body: `${error instanceof Error ? error.message : String(error)}\n`,
+    body: `${errorText(error)}\n`,
   }));
   response.writeHead(status, { "content-type": type, "x-content-type-options": "nosniff" });
   response.end(request.method === "HEAD" ? undefined : body);

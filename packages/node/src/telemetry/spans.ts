@@ -2,6 +2,7 @@
 
 import { context, propagation, ProxyTracerProvider, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { Attributes, Context, Span, Tracer } from "@opentelemetry/api";
+import { errorText } from "@quorate/core/words";
 import { version } from "../version.ts";
 
 const NAME = "quorate";
@@ -46,7 +47,7 @@ export class Spans {
       endSpan(span, null);
       return result;
     } catch (error) {
-      endSpan(span, reasonOf(error));
+      endSpan(span, errorText(error));
       throw error;
     }
   }
@@ -59,7 +60,7 @@ export class Spans {
       endSpan(span, null);
       return result;
     } catch (error) {
-      endSpan(span, reasonOf(error));
+      endSpan(span, errorText(error));
       throw error;
     }
   }
@@ -81,8 +82,4 @@ export function spansOfProvider(): Spans | null {
 function endSpan(span: Span, fault: string | null): void {
   if (fault !== null) span.setStatus({ code: SpanStatusCode.ERROR, message: fault });
   span.end();
-}
-
-function reasonOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,6 @@
 /** Messages from JSON: 64-bit integers may be strings, names may be etcd's or in camel case, and unknown fields are ignored. */
 
+import { errorText } from "@quorate/core/words";
 import { encoder, NESTING_MAX } from "../codec.ts";
 import { REQUEST_ERRORS } from "../errors.ts";
 import { int64Of } from "../int64.ts";
@@ -17,7 +18,7 @@ function parsed(json: string): unknown {
     // Only valid JSON has been read so far, which keeps the search for tokens short.
     return LONG_INTEGER.test(json) ? JSON.parse(withExactNumbers(json)) : value;
   } catch (error) {
-    throw invalid(error instanceof Error ? error.message : String(error));
+    throw invalid(errorText(error));
   }
 }
 
