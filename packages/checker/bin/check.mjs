@@ -1,4 +1,6 @@
 #!/usr/bin/env node
+import { closeSync } from "node:fs";
+import { isatty } from "node:tty";
 import { start } from "./start.mjs";
 
 /** As in src/exit.ts. */
@@ -14,6 +16,12 @@ process.stdout.on("error", (error) => {
 });
 // Standard error carries no results, so the command continues without a reader or room for it.
 process.stderr.on("error", () => undefined);
+
+// As it exits, Node restores the settings of each terminal, and crashes if that has been closed. It skips closed descriptors.
+const terminals = [0, 1, 2].filter(isatty);
+process.on("exit", () => {
+  for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
+});
 
 // In a clone this loads the sources, in an installed package the compiled files; package.json decides.
 await start(import.meta.resolve("#main"));

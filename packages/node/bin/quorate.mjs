@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-import { readFileSync } from "node:fs";
+import { closeSync, readFileSync } from "node:fs";
+import { isatty } from "node:tty";
 import { fileURLToPath } from "node:url";
 import { runStored } from "./stored-code.mjs";
 
@@ -14,6 +15,12 @@ process.stdout.on("error", (error) => {
 });
 // If standard error has no reader or no room, the exit code still has to tell the reason.
 process.stderr.on("error", () => undefined);
+
+// As it exits, Node restores the settings of each terminal, and crashes if that has been closed. It skips closed descriptors.
+const terminals = [0, 1, 2].filter(isatty);
+process.on("exit", () => {
+  for (const descriptor of terminals) if (!isatty(descriptor)) closeSync(descriptor);
+});
 
 // A clone runs its sources, compiled once; an installed package has a compiled script. Its package.json decides.
 // `import.meta.resolve` would take a fiftieth of each start.
