@@ -17,3 +17,16 @@ test("a text is not a set's initial value", async () => {
   const subject = model({ votes: setOf("xy" as unknown as readonly string[]) }, { actions: () => ({}) });
   await expect(run(subject)).rejects.toThrow("votes has a text as its initial value instead of a list of items");
 });
+
+test("adding an item that is there, or removing one that is not, leads to no other state", async () => {
+  const subject = model(
+    { votes: setOf<string>() },
+    {
+      actions: (action) => ({
+        add: action({ vote: ["a", "b"] }, (_, { vote }) => ({ votes: { add: [vote] } })),
+        remove: action({ vote: ["a", "b"] }, (_, { vote }) => ({ votes: { remove: [vote] } })),
+      }),
+    },
+  );
+  expect(await run(subject, { statesMax: 100 })).toMatchObject({ verdict: "holds", distinct: 4, generated: 17 });
+});

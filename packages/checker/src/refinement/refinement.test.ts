@@ -51,6 +51,22 @@ test("a step that changes nothing in the abstract model, or is a step of it, ref
   expect(await verdictOf(twoHands({}))).toEqual({ name: "hourHand", kind: "refines", verdict: "holds", trace: null });
 });
 
+test("a step is judged although the state after it is known", async () => {
+  const backAndForth = model(
+    { hour: value(0) },
+    {
+      actions: (action) => ({
+        move: action(({ hour }) => ({ hour: 1 - hour })),
+        // The engine only looks a state up before it is written if many are known.
+        stay: action({ way: [1, 2, 3] }, ({ hour }) => ({ hour })),
+      }),
+      refines: { hourHand: { model: clock(), as: ({ hour }) => ({ hour }) } },
+    },
+  );
+  const { verdict, trace } = await verdictOf(backAndForth);
+  expect([verdict, trace?.length]).toEqual(["violated", 3]);
+});
+
 test("the counterexample has the step, the abstract states, and the steps that are possible there", async () => {
   const { verdict, trace, misfit } = await verdictOf(twoHands({}, { minutes: 150 }));
   expect([verdict, trace?.length]).toEqual(["violated", 2]);

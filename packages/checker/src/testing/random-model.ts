@@ -259,7 +259,7 @@ const { term } = fc.letrec<{ leaf: Term; term: Term }>((tie) => ({
 const assignment: fc.Arbitrary<Assignment> = fc.oneof(
   fc.record({ to: fc.constantFrom("x", "y", "yTrail", "fAtParameter"), term }),
   fc.record({ to: fc.constant("f" as const), key, term }),
-  fc.record({ to: fc.constantFrom("s", "t"), add: fc.option(term), remove: fc.option(term, { freq: 1 }) }),
+  fc.record({ to: fc.constantFrom("s", "t"), add: fc.option(term), remove: fc.option(term, { freq: 2 }) }),
 );
 const comparison = (min: number, max: number): fc.Arbitrary<Comparison> =>
   fc.record({ term, limit: fc.integer({ min, max }) });
