@@ -122,8 +122,35 @@ describe.skipIf(lacksBrowser())("the explorer", () => {
     expect(await heading(page)).toContain("State 2");
   });
 
+  test("offers the counterexample before one of several initial states is chosen", async () => {
+    const initial =
+      "initial: () => names.map((who) => ({ has: Object.fromEntries(names.map((name) => [name, name === who])) })),";
+    workplace.write("lock.ts", lock("!has[who]").replace("actions:", `${initial} actions:`));
+    await page.goto(`${address}#`);
+    await page.getByText("There are several initial states.").waitFor();
+    await page.getByRole("button", { name: "counterexample" }).click();
+    await page.locator(".broken", { hasText: "isExclusive does not hold here" }).waitFor();
+  });
+
   test("ends on Ctrl-C", async () => {
     command.kill("SIGINT");
     expect(await once(command, "exit")).toEqual([0, null]);
+  });
+
+  test("shows the states of the new code when the command runs again at its address", async () => {
+    const start = async (isFree: string): Promise<void> => {
+      workplace.write("lock.ts", lock(isFree));
+      command = workplace.start(".", ["explore", "./lock.ts", "--no-open", "--port", new URL(address).port], {});
+      await once(command.stdout ?? command, "data");
+    };
+    await start("true");
+    await page.goto("about:blank");
+    await page.goto(address);
+    await page.locator(".steps li").nth(1).waitFor();
+    command.kill("SIGINT");
+    await once(command, "exit");
+    await start("false");
+    await page.getByText("Nothing can happen in this state.").waitFor();
+    expect(await page.locator(".steps li").count()).toBe(0);
   });
 });

@@ -41,16 +41,19 @@ export async function exploreCommand(words: readonly string[], options: ExploreO
     throw new UserError(EXIT.usage, `${who} several specs (${all}); the explorer takes one.`);
   }
   const { maxStates = STATES_MAX, maxDepth, timeLimit = MILLISECONDS_MAX } = options;
-  const session = await Session.start({
-    ...selection,
-    assignments,
-    limits: {
-      statesMax: maxStates,
-      millisecondsMax: timeLimit,
-      ...(maxDepth === undefined ? {} : { depthMax: maxDepth }),
+  const session = await Session.start(
+    {
+      ...selection,
+      assignments,
+      limits: {
+        statesMax: maxStates,
+        millisecondsMax: timeLimit,
+        ...(maxDepth === undefined ? {} : { depthMax: maxDepth }),
+      },
+      command: commandLine(["explore", ...names, ...assignments.flatMap((word) => ["--set", word])], options.specs),
     },
-    command: commandLine(["explore", ...names, ...assignments.flatMap((word) => ["--set", word])], options.specs),
-  });
+    signal,
+  );
   try {
     const served = await serve(session, await bundleAssets(), options.port ?? 0);
     const address = `http://localhost:${served.port}/${fragmentIn(options.at)}`;

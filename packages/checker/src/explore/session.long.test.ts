@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
@@ -28,4 +29,27 @@ test("an import is loaded once it exists, and again once its syntax error is gon
   expect(session.status.fault).not.toBe("");
   workplace.write("new/folder/about.ts", `export const about = "second";`);
   await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "" });
+});
+
+test("code that never ends to load keeps neither the next change from being loaded, nor the session from ending", async () => {
+  const workplace = new Workplace();
+  onTestFinished(() => workplace.remove());
+  workplace.write("mine.ts", counter(`const about = "first";`));
+  const specFile = join(workplace.folder, "mine.ts");
+  const files = { name: "mine", specFile, manifestFile: `${specFile}.json`, mutantsFile: `${specFile}.none` };
+  const limits = { statesMax: 10, millisecondsMax: Infinity };
+  const session = await Session.start({ files, model: null, assignments: [], limits, command: "" });
+  await expect.poll(() => session.status.search.isRunning).toBe(false);
+  const hang = async (name: string): Promise<void> => {
+    const sign = join(workplace.folder, name);
+    const head = `import { writeFileSync } from "node:fs"; writeFileSync(${JSON.stringify(sign)}, ""); for (;;);`;
+    workplace.write("mine.ts", counter(head));
+    await expect.poll(() => existsSync(sign)).toBe(true);
+  };
+
+  await hang("once");
+  workplace.write("mine.ts", counter(`const about = "second";`));
+  await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "", search: { isRunning: false } });
+  await hang("again");
+  await session.close();
 });

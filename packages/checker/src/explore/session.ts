@@ -30,6 +30,8 @@ export class Session {
   #timer: NodeJS.Timeout | undefined;
   #missingTimer: NodeJS.Timeout | undefined;
   #loading: Promise<void> = Promise.resolve();
+  /** Stops loading the code when it has changed again, or the session ends. */
+  #outdated = new AbortController();
   #isClosed = false;
 
   private constructor(work: Work, walker: Walker) {
@@ -40,8 +42,8 @@ export class Session {
   }
 
   /** @throws UserError if the spec can't be loaded or built */
-  static async start(work: Work): Promise<Session> {
-    const session = new Session(work, await Walker.start(work));
+  static async start(work: Work, signal?: AbortSignal): Promise<Session> {
+    const session = new Session(work, await Walker.start(work, signal));
     session.#search();
     session.#watcher.on("all", (_event, file) => session.#noteChange(file));
     await session.#watchSources();
@@ -65,6 +67,7 @@ export class Session {
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#outdated.abort();
     clearTimeout(this.#timer);
     await this.#watcher.close();
     await this.#loading;
@@ -80,25 +83,29 @@ export class Session {
   #noteChange(file: string): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
-      this.#loading = this.#loading.then(() => this.#reload(relative(".", file)));
+      this.#outdated.abort();
+      this.#outdated = new AbortController();
+      const { signal } = this.#outdated;
+      this.#loading = this.#loading.then(() => this.#reload(relative(".", file), signal));
     }, SETTLED_MS);
   }
 
   /** Replaces both threads. If the changed code can't be loaded, the old ones stay. */
-  async #reload(changed: string): Promise<void> {
+  async #reload(changed: string, signal: AbortSignal = this.#outdated.signal): Promise<void> {
     if (this.#isClosed) return;
     clearTimeout(this.#missingTimer);
     // The new code may import other files. They are watched first, so that no change during the loading is missed.
     const sources = await this.#watchSources();
     try {
       const before = this.#walker;
-      this.#walker = await Walker.start(this.#work);
+      this.#walker = await Walker.start(this.#work, signal);
       await before.stop();
       const { title, about } = this.#walker;
       this.#update({ title, about, changed, fault: "", version: this.#status.version + 1, search: NOT_SEARCHED });
       this.#search();
       if (!sources.isComplete) await this.#watchSources();
     } catch (error) {
+      if (signal.aborted) return;
       this.#update({ changed, fault: errorText(error) });
       if (!sources.isComplete) this.#awaitMissing(sources);
     }

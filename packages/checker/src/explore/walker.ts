@@ -1,6 +1,7 @@
 /** The thread that computes states, as the server uses it. */
 
 import type { Worker } from "node:worker_threads";
+import { EXIT, UserError } from "../exit.ts";
 import { errorOf, moduleAt, startThread } from "../workers/thread.ts";
 import type { Place, PlaceRequest } from "./messages.ts";
 import type { WalkMessage, WalkRequest } from "./walk-thread.ts";
@@ -17,16 +18,25 @@ export class Walker {
   readonly #thread: Worker;
   readonly #waiting: Map<number, Waiting>;
   #last = 0;
+  /** Why the thread has ended; null while it runs. */
+  #end: Error | null = null;
 
   private constructor(thread: Worker, waiting: Map<number, Waiting>, title: string, about: string) {
     this.#thread = thread;
     this.#waiting = waiting;
     this.title = title;
     this.about = about;
+    thread.on("error", (error) => (this.#end ??= error));
+    thread.on("exit", () => (this.#end ??= new Error("The thread that computes states has ended.")));
   }
 
-  /** Starts a thread with the code as it is now. @throws UserError if the spec can't be loaded or built */
-  static start(work: Work): Promise<Walker> {
+  /**
+   * Starts a thread with the code as it is now.
+   *
+   * @param signal ends the loading, which may never end by itself
+   * @throws UserError if the spec can't be loaded or built, or the loading was ended
+   */
+  static start(work: Work, signal?: AbortSignal): Promise<Walker> {
     const thread = startThread(moduleAt("./walk-thread.ts", import.meta.url), work);
     const waiting = new Map<number, Waiting>();
     return new Promise((resolve, reject) => {
@@ -36,11 +46,16 @@ export class Walker {
         waiting.clear();
         void thread.terminate();
       };
+      const giveUp = (): void =>
+        fail(new UserError(EXIT.incomplete, `${work.files.name} was stopped while it was loaded.`));
+      signal?.addEventListener("abort", giveUp);
+      if (signal?.aborted === true) giveUp();
       thread.on("error", fail);
       thread.on("exit", () => fail(new Error("The thread that computes states has ended.")));
       thread.on("message", (message: WalkMessage) => {
         switch (message.type) {
           case "ready":
+            signal?.removeEventListener("abort", giveUp);
             resolve(new Walker(thread, waiting, message.title, message.about));
             break;
           case "place":
@@ -61,6 +76,7 @@ export class Walker {
 
   /** The state at the end of a path. @throws Error with the reason if it can't be computed */
   place(request: PlaceRequest): Promise<Place> {
+    if (this.#end !== null) return Promise.reject(this.#end);
     const id = ++this.#last;
     return new Promise((resolve, reject) => {
       this.#waiting.set(id, { resolve, reject });

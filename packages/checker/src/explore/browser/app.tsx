@@ -45,7 +45,8 @@ export function App(): VNode {
 
   const version = status?.version ?? 0;
   useEffect(() => {
-    if (version === 0) return;
+    // A command that runs again may have other code under the same version.
+    if (version === 0 || !isConnected) return;
     let isWanted = true;
     fetchPlace(address).then(
       (place) => {
@@ -60,7 +61,7 @@ export function App(): VNode {
     return () => {
       isWanted = false;
     };
-  }, [address, version]);
+  }, [address, version, isConnected]);
 
   const place = answer?.place ?? null;
   useEffect(() => {

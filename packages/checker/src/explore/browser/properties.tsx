@@ -9,10 +9,15 @@ interface Props {
 
 /** Each property's verdict in this state, and the way to its witness or counterexample. */
 export function Properties({ standings, search, onJump }: Props): VNode {
+  // Before one of several initial states is chosen, only the search knows the properties.
+  const shown =
+    standings.length > 0
+      ? standings
+      : search.findings.map((finding) => ({ ...finding, mark: "none", text: "no state yet" }));
   return (
     <section class="properties" aria-label="Properties">
       <ul>
-        {standings.map(({ kind, isOfNode, name, mark, text }) => {
+        {shown.map(({ kind, isOfNode, name, mark, text }) => {
           const finding = search.findings.find(
             (other) => other.kind === kind && other.isOfNode === isOfNode && other.name === name,
           );
