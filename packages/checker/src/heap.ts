@@ -3,8 +3,11 @@
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-/** The share of the heap that may be in use. The rest is for the report, and for allocations until the next check. */
-const USED_MAX = 0.8;
+/**
+ * The share of the heap that may be in use. The rest is for the report, and for allocations until the next check. From 0.8 on, V8
+ * ends the process after a few slow collections.
+ */
+const USED_MAX = 0.75;
 /**
  * V8's limit includes at most this much for young objects, depending on its version; long-lived values can't use it. If the
  * user has set `--max-old-space-size`, that is the limit.

@@ -1,5 +1,6 @@
 /** Which parts of the state vary most. When a state space is too large, this shows what to bound. */
 
+import { createHash } from "node:crypto";
 import type { Part } from "../engine/system.ts";
 import { encode } from "../values/encode.ts";
 
@@ -45,6 +46,7 @@ function note(seen: Map<string, Set<string>>, path: string, value: unknown, dept
   }
   if (path === "") return;
   const found = seen.get(path) ?? new Set<string>();
-  found.add(encode(value));
+  // The heap may be nearly full, and the texts of large values would take more of it than the values do.
+  found.add(createHash("sha256").update(encode(value)).digest("base64"));
   seen.set(path, found);
 }
