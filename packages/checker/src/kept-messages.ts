@@ -47,9 +47,10 @@ export async function judgeAgain(
   if (!isComplete(result) || !result.properties.some(isInDoubt)) return result;
   const { options } = subject;
   if (options.network?.consumes !== undefined || options.network?.order === "fifo") return result;
-  // The violation is the result. And a property that reads messages may expect them to stay.
-  if (result.properties.some(({ verdict }) => verdict === "violated") || readsMessages(system))
-    return marked(result, []);
+  // The violation is the result.
+  if (result.properties.some(({ verdict }) => verdict === "violated")) return marked(result, []);
+  // A property that reads messages may expect them to stay.
+  if (readsMessages(system)) return { ...marked(result, []), readsMessages: true };
 
   const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {}, valency: {} };
   const network = { ...options.network, consumes: true };

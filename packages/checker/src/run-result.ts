@@ -68,6 +68,8 @@ export interface RunResult extends Progress {
   readonly missingFields?: readonly string[];
   /** Only in the result of one of several searches: from these, `missingFields` is found for all together. */
   readonly fieldsSeen?: FieldsSeen;
+  /** Set if the second search was left out, since a property has read the messages. One of several searches may not notice that. */
+  readonly readsMessages?: true;
   /** Why the disk took no more states, if that ended the run. */
   readonly notStored?: string;
   readonly failure: {

@@ -10,8 +10,11 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
   const most = (count: (result: RunResult) => number): number =>
     results.reduce((most, result) => Math.max(most, count(result)), 0);
   const [distinct, generated] = [sum((result) => result.distinct), sum((result) => result.generated)];
+  // If one has seen a property read the messages, the others should not have made a second search.
+  const isNeedless = ({ failure }: RunResult): boolean =>
+    failure?.isOfSecondSearch === true && results.some(({ readsMessages }) => readsMessages === true);
   // If one search ended with a finding, the others were stopped for it.
-  const found = results.find((result) => result.limit === null && !isComplete(result));
+  const found = results.find((result) => result.limit === null && !isComplete(result) && !isNeedless(result));
   const stopped = results.find(({ limit }) => limit !== null);
   const isWhole = found === undefined && stopped === undefined;
   const properties = propertiesOf(results, found, isWhole);

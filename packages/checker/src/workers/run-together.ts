@@ -38,6 +38,8 @@ export async function runTogether(
   );
   const stop = (): void => coordinator.stop("interrupted");
   signal.addEventListener("abort", stop);
+  // Ctrl-C may have come before.
+  if (signal.aborted) stop();
   const progress: Progress[] = [];
   // For the threads that start from now on.
   setFlagsFromString(`--min-semi-space-size=${YOUNG_SPACE}`);
