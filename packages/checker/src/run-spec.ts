@@ -1,6 +1,7 @@
 /** Runs a user's spec, and reports its faults as the user's errors, not as the checker's. */
 
 import { errorText } from "@quorate/core/words";
+import { CALL_MILLISECONDS_MAX, latenessOf } from "./call-timeout.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Expectation } from "./manifest.ts";
 import type { Model } from "./model/model.ts";
@@ -60,9 +61,20 @@ function userErrorOf(title: string, { isUnusable, message }: ownEngine.SubjectEr
 }
 
 /** The state space of a spec for one choice of its parameters. @throws UserError with the spec's own reason */
-export function buildSpec(title: string, spec: Spec, parameters: ParameterValues): Cluster | Model {
+export function buildSpec(
+  title: string,
+  spec: Spec,
+  parameters: ParameterValues,
+  millisecondsMax: number = CALL_MILLISECONDS_MAX,
+): Cluster | Model {
   try {
-    const subject: Cluster | Model | undefined = givenAtOnce(spec.build(parameters));
+    let subject = undefined as Cluster | Model | undefined;
+    const lateness = latenessOf(
+      millisecondsMax,
+      () => (subject = givenAtOnce(spec.build(parameters))),
+      () => `its build has not returned for ${millisecondsMax / 1000} s`,
+    );
+    if (lateness !== null) throw new Error(`${lateness}.`);
     if (subject?.kind === "cluster" || subject?.kind === "model") return subject;
   } catch (error) {
     throw new UserError(EXIT.load, `${title} can't be built: ${errorText(error)}`);
