@@ -20,7 +20,7 @@ import { replayCommand } from "./replay-command.ts";
 import type { ReplayOptions } from "./replay-command.ts";
 import { runCommand } from "./run-command.ts";
 import type { RunOptions } from "./run-command.ts";
-import { readShard } from "../gate/shard.ts";
+import { readShard, ShardRun } from "../gate/shard.ts";
 import type { ShardOptions } from "../gate/shard.ts";
 import { simulateCommand } from "./simulate-command.ts";
 import type { SimulateOptions } from "./simulate-command.ts";
@@ -136,7 +136,7 @@ Types are not checked here. This finds a misspelt field of a spec:
   npx --package typescript tsc --noEmit --strict my-spec.ts`,
   )
   .action(async (words: string[], _options, command: Command) =>
-    finish(await runCommand(words, command.optsWithGlobals<RunOptions>())),
+    finishSaving(command.optsWithGlobals<RunOptions>(), (options) => runCommand(words, options)),
   );
 
 program
@@ -243,7 +243,7 @@ Examples:
   npx quorate-check mutants raft/election --only 4`,
   )
   .action(async (word: string | undefined, _options, command: Command) =>
-    finish(await mutantsCommand(word, command.optsWithGlobals<MutantsOptions>())),
+    finishSaving(command.optsWithGlobals<MutantsOptions>(), (options) => mutantsCommand(word, options)),
   );
 
 program
@@ -259,21 +259,40 @@ Examples:
   npx quorate-check merge one.json two.json`,
   )
   .action((files: string[], _options, command: Command) =>
-    finish(mergeCommand(files, command.optsWithGlobals<ShardOptions>())),
+    finishSaving(command.optsWithGlobals<ShardOptions>(), (options) => mergeCommand(files, options)),
   );
 
 // Reports an unknown command by its name; commander would only say that there are too many arguments.
 program.allowExcessArguments().action(async (options: GateOptions, { args: [word] }: Command) => {
   if (word !== undefined) throw noSuchCommand(word, options.specs);
-  finish(await gateCommand(options));
+  await finishSaving(options, gateCommand);
 });
 
+process.on("exit", rejectEarlySuccess);
 await program.parseAsync().catch((error: unknown) => {
   finish(exitCodeOf(error));
 });
+process.off("exit", rejectEarlySuccess);
+
+/** A CI server would take the exit code 0 for a proof. */
+function rejectEarlySuccess(code: number): void {
+  if (code !== EXIT.ok) return;
+  process.stderr.write(
+    "quorate-check: The spec's code has called process.exit, so there is no verdict. Remove that call.\n",
+  );
+  finish(EXIT.evaluation);
+}
 
 function finish(code: ExitCode): void {
   process.exitCode = code;
+}
+
+/** Runs a command that takes `--results` or `--junit`. */
+async function finishSaving<Options extends ShardOptions>(
+  options: Options,
+  command: (options: Options) => ExitCode | Promise<ExitCode>,
+): Promise<void> {
+  finish(await ShardRun.savingLoadError(options, () => command(options)));
 }
 
 /** Prints an error for the user, and returns the exit code. */

@@ -1,3 +1,4 @@
+import { basename } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
 import { EXIT } from "../exit.ts";
@@ -104,6 +105,26 @@ test.each([
   }
 });
 
+test("a model that can't be built has a result, and so have those before and after it", async () => {
+  workplace.write("unbuilt.ts", workplace.read("faults.ts").replace('fault === "build-throws"', "true"));
+  const models = ["grid.ts:breaks", "unbuilt.ts", "counter.ts:holds"];
+  const { code } = await workplace.check("run", ...models, "--results", "three.json", "--junit", "three.xml");
+  expect(code).toBe(EXIT.load);
+  expect(workplace.read("three.xml")).toContain('tests="3" failures="1" errors="1"');
+  const merged = await workplace.check("merge", "three.json");
+  expect(merged).toMatchObject({ code: EXIT.load, stdout: expect.stringContaining("nothing to build") });
+});
+
+test("a violation that was found before Ctrl-C is among the results", async () => {
+  workplace.write(
+    "early.ts",
+    workplace.read("endless.ts").replace("always: {", "always: { isZero: ({ n }) => n === 0,"),
+  );
+  const words = ["run", "early.ts", "counter.ts:holds", "--continue", "--results", "early.json"];
+  await workplace.checkUntilUnderWay(words, (child) => child.kill("SIGINT"));
+  expect((await workplace.check("merge", "early.json")).code).toBe(EXIT.safety);
+});
+
 test("parts without work are not missed", async () => {
   const { stdout, code } = await workplace.check("merge", saved(EXIT.ok, 99_999_999_999, 3));
   expect(stdout).toContain("Incomplete, without part 2, 3: ");
@@ -124,6 +145,23 @@ test("a command that is refused keeps the files of earlier results", async () =>
     const { code } = await workplace.check("run", "live.ts", ...words);
     expect([code, workplace.read("keep.json"), workplace.read("keep.xml")]).toEqual([expected, "earlier", "earlier"]);
   }
+});
+
+test.each([
+  ["specs/locks/mutex/spec.ts", ["run", "locks/mutex"]],
+  ["specs/locks/mutex/mutants.ts", ["mutants"]],
+  ["specs/locks/mutex/mutant.ts", []],
+])("if %s is at fault, earlier results don't pass for new ones", async (file, words) => {
+  const own = new Workplace();
+  onTestFinished(() => own.remove());
+  const files = ["--results", "part.json", "--junit", "part.xml"];
+  await own.check("run", "counter.ts:holds", ...files);
+  await own.check("merge", "part.json", "--junit", "whole.xml");
+  own.write(file, "const = ;");
+  expect((await own.check(...words, ...files)).code).toBe(EXIT.load);
+  const merged = await own.check("merge", "part.json", "--junit", "whole.xml");
+  expect(merged).toMatchObject({ code: EXIT.load, stdout: expect.stringContaining(basename(file)) });
+  for (const xml of ["part.xml", "whole.xml"]) expect(own.read(xml)).toContain('errors="1"');
 });
 
 test.each([-1, 9_000_000_000])("a file with the size %i is refused", async (size) => {

@@ -99,6 +99,33 @@ test.concurrent("a heap that is full ends a run, and not the process", async () 
   expect(code).toBe(EXIT.incomplete);
 });
 
+test.concurrent("a heap that is full of large values still has room for the report", async () => {
+  workplace.write(
+    "large.ts",
+    `import { model, spec, value } from "@quorate/checker";
+    const next = ({ n }, by) => ({ n: 3 * n + by, list: Array.from({ length: 100 }, (_, index) => index + n) });
+    const actions = (action) => ({ go: action({ by: [1, 2, 3] }, ({ at }, { by }) => ({ at: next(at, by) })) });
+    export default spec({ about: "Large values.", build: () => model({ at: value({ n: 0, list: [] }) }, { actions }) });`,
+  );
+  const environment = { NODE_OPTIONS: "--max-old-space-size=64" };
+  const { stdout, code } = await workplace.checkIn(".", ["run", "large.ts", "--json"], environment);
+  expect(code).toBe(EXIT.incomplete);
+  expect(JSON.parse(stdout)).toMatchObject({ verdict: "incomplete", limit: "memory" });
+});
+
+test.concurrent.for(["run", "simulate"])("Ctrl-C ends %s while a spec's module does not return", async (command) => {
+  workplace.write(`${command}-loop.ts`, `process.stderr.write("under way\\n"); for (;;);`);
+  const ended = await workplace.checkUntilUnderWay([command, `${command}-loop.ts`], (child) => child.kill("SIGINT"));
+  expect(ended).toMatchObject({ stdout: "", code: null });
+});
+
+test.concurrent("a spec that exits the process with 0 is no success", async () => {
+  workplace.write("exits.ts", workplace.read("endless.ts").replace(/process\.stderr\.write\(.*\)/, "process.exit(0)"));
+  const { stderr, code } = await workplace.check("run", "exits.ts");
+  expect(stderr).toContain("has called process.exit, so there is no verdict");
+  expect(code).toBe(EXIT.evaluation);
+});
+
 test.concurrent("--seed hashes states otherwise, and finds the same", async () => {
   const chanceOf = (text: string): string | undefined => /.* from the fingerprints found/.exec(text)?.[0];
   const runs = await Promise.all(["0", "1"].map((seed) => workplace.check("run", "counter.ts", "--seed", seed)));
@@ -155,6 +182,35 @@ describe("--workers", () => {
       "timeouts names tikc, a timer that no node sets, and so tick never fires. Did you mean tick?",
     );
     expect(code).toBe(EXIT.load);
+  });
+
+  test.concurrent("a property may expect messages to stay, though only one thread has seen it read them", async () => {
+    workplace.write(
+      "stays.ts",
+      `import { cluster, spec } from "@quorate/checker";
+      const hello = { type: "send", to: "a", message: { type: "hello" }, after: "durable" };
+      const protocol = {
+        name: "forgetful",
+        initial: () => 0,
+        start: (_, durable) => ({ state: { durable, volatile: 0 }, effects: [hello] }),
+        step: (_, { durable, volatile }, { type }) => ({
+          state: type === "request" ? { durable: volatile === 1 ? 0 : durable, volatile: volatile + 1 } : { durable, volatile },
+          effects: [],
+        }),
+      };
+      const build = () =>
+        cluster({
+          nodes: { a: { protocol, config: null, disks: Array.from({ length: 2500 }, (_, n) => n) } },
+          clients: { user: { to: ["a"], requests: [{ type: "count" }, { type: "count" }] } },
+          deadlock: "forbidden",
+          quiescent: { isHelloLeft: ({ messages }) => messages.length === 1 },
+        });
+      export default spec({ about: "A message that is ignored.", build });`,
+    );
+    const { stdout, code } = await workplace.check("run", "stays.ts", "--workers", "2", "--json");
+    const kept = { verdict: "holds", keepsMessages: true };
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: "holds", workers: 2, properties: [kept, kept] });
+    expect(code).toBe(EXIT.ok);
   });
 
   test.concurrent("a limit of states ends all of them", async () => {

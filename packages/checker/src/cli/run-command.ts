@@ -73,7 +73,6 @@ interface Planned {
 /** Runs the selected specs and returns the exit code. */
 export async function runCommand(words: readonly string[], given: RunOptions): Promise<ExitCode> {
   const plain = openConsole(given.json === true);
-  const signal = interruption();
   const { specs: names, assignments } = separateWords(words, given.set ?? [], given.specs);
   const options = { ...given, set: assignments };
   const selections = names.flatMap((word) => selectIn(options.specs, word));
@@ -89,36 +88,35 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   rejectOptions(plain, options, settings);
   const run = await ShardRun.open(plain, settings.map(workFor), options);
   const { console, indices } = run;
+  // Until here Ctrl-C ends the process, also if a spec's module never returns.
+  const signal = interruption();
   if (indices.length === 0) console.note(`quorate-check: there is no model for ${run.of}.`);
   const codes: ExitCode[] = [];
   const tables: Table[] = [];
   for (const index of indices) {
     const { selection, spec, setting: found, matrix } = settings[index] as Planned;
     if (codes.length > 0 && matrix === undefined) console.report("");
-    const { verdict, result } = await runOne(
-      console,
-      selection.files,
-      spec,
-      found,
-      options,
-      signal,
-      matrix !== undefined,
+    const done = await runOne(console, selection.files, spec, found, options, signal, matrix !== undefined).catch(
+      userErrorAsResult,
     );
-    const table = matrix && {
-      spec: selection.files.name,
-      ...(options.specs === undefined ? {} : { specs: options.specs }),
-      matrix,
-      cells: [cellOf(matrix, { ...found, result })],
-    };
-    if (table !== undefined) tables.push(table);
-    const ended = codes.push(verdict.exitCode);
-    const isStopped = signal.aborted || result.limit === "interrupted";
+    if (done instanceof UserError) run.fail(index, done);
+    else {
+      const table = matrix && {
+        spec: selection.files.name,
+        ...(options.specs === undefined ? {} : { specs: options.specs }),
+        matrix,
+        cells: [cellOf(matrix, { ...found, result: done.result })],
+      };
+      if (table !== undefined) tables.push(table);
+      run.end(index, done.verdict, table);
+    }
+    const ended = codes.push(done instanceof UserError ? done.exitCode : done.verdict.exitCode);
+    const isStopped = signal.aborted || (!(done instanceof UserError) && done.result.limit === "interrupted");
     if (isStopped && ended < indices.length) {
       console.report(console.colors.yellow(`\nStopped after ${ended} of ${indices.length} models.`));
       codes.push(EXIT.incomplete);
       break;
     }
-    run.end(index, verdict, table);
   }
   for (const table of joinTables(tables)) {
     console.report("");
@@ -127,6 +125,12 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   }
   await run.close();
   return gravest(codes);
+}
+
+/** As in the gate, a fault of one model must not hide the results of all others. */
+function userErrorAsResult(error: unknown): UserError {
+  if (error instanceof UserError) return error;
+  throw error;
 }
 
 /** @throws UserError if the options don't fit each other or the models */

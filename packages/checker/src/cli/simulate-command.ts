@@ -37,7 +37,6 @@ export async function simulateCommand(words: readonly string[], given: SimulateO
   const { specs: names, assignments } = separateWords(words, given.set ?? [], given.specs);
   const options = { ...given, set: assignments };
   const console = openConsole(options.json === true);
-  const signal = interruption();
   const selections = names.flatMap((word) => selectIn(options.specs, word));
   const [selection] = selections;
   if (selection === undefined || selections.length > 1) {
@@ -47,6 +46,7 @@ export async function simulateCommand(words: readonly string[], given: SimulateO
   }
   const { name } = selection.files;
   const spec = await loadSpec(selection.files);
+  const signal = interruption();
   const { model, parameters, expect } = singleSetting(
     spec,
     readManifest(selection.files),

@@ -10,6 +10,7 @@ import { stripVTControlCharacters } from "node:util";
 import { errorText } from "@quorate/core/words";
 import { InvalidArgumentError } from "commander";
 import { hashOfSources } from "../catalog/sources.ts";
+import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import type { Table } from "../report/matrix.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -71,6 +72,11 @@ export interface ShardResults extends Shard {
 }
 
 export const FORMAT = "quorate-check results 1";
+
+const WHOLE: Shard = { part: 1, parts: 1 };
+
+/** The only work of a command that could not load its own. */
+const LOADING: Work = { title: "all can be loaded", cost: 0, spec: "quorate-check", file: "." };
 
 /** How one piece of work ended. */
 export interface Verdict {
@@ -145,10 +151,26 @@ export class ShardRun {
     return new ShardRun(console, all, options, sources);
   }
 
+  /**
+   * Runs a command. If it can't load its work, that is its result: otherwise the files of an earlier command would pass for this
+   * one's.
+   */
+  static async savingLoadError(options: ShardOptions, command: () => ExitCode | Promise<ExitCode>): Promise<ExitCode> {
+    try {
+      return await command();
+    } catch (error) {
+      const isSaved = options.results !== undefined || options.junit !== undefined;
+      if (!isSaved || !(error instanceof UserError) || error.exitCode !== EXIT.load) throw error;
+      const run = new ShardRun(openConsole(false), [LOADING], { ...options, shard: WHOLE }, null);
+      run.fail(0, error);
+      return error.exitCode;
+    }
+  }
+
   private constructor(
     console: Console,
     all: readonly Work[],
-    { shard = { part: 1, parts: 1 }, results, junit }: ShardOptions,
+    { shard = WHOLE, results, junit }: ShardOptions,
     sources: string | null,
   ) {
     this.#all = all;
@@ -182,12 +204,20 @@ export class ShardRun {
       this.console.note(annotationOf(outcome, process.env));
       if (draw !== null) this.#drawings.set(title, draw);
     }
+    // The process may be killed before its end.
+    this.#saveJunit();
     this.#save();
+  }
+
+  /** Ends a piece of work that could not be done, and says why. */
+  fail(index: number, { exitCode, message }: UserError): void {
+    this.console.note(`quorate-check: ${message}`);
+    this.#lines.push(`FAIL  ${message}`);
+    this.end(index, { exitCode, reason: message, seconds: 0 });
   }
 
   /** Tells servers that run checks about all that has ended. */
   async close(): Promise<void> {
-    this.#saveJunit();
     if (!isGitHub(process.env)) return;
     const drawn = [...this.#drawings].map(async ([title, draw]) => [title, await draw()] as const);
     appendSummary(this.#outcomes, new Map(await Promise.all(drawn)), process.env);
