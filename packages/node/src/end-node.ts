@@ -11,11 +11,14 @@ export type NodeEnd = "stopped" | "hung";
 /** How long a stopping node waits for its last writes. */
 const LAST_FLUSH_MS = 10_000;
 
+/** How long it waits for its state to be saved. The log has everything, so that only shortens the next start. */
+const LAST_SAVE_MS = 5_000;
+
 type Running = {
   readonly error: Error | null;
-  readonly member: Member | null;
+  readonly member: Pick<Member, "retire" | "stop" | "saveAtStop"> | null;
   readonly api: Api | null;
-  readonly peers: Peers;
+  readonly peers: Pick<Peers, "close">;
   readonly storage: { close(): Promise<void> };
   readonly recording: { close(): Promise<void> } | null;
   readonly log: PeerLog;
@@ -45,6 +48,9 @@ export async function endNode({
     log,
   );
   onFlush(true);
+  if (error === null && member !== null) {
+    await endInTime(() => endAll([["saving the state", () => member.saveAtStop()]], log), LAST_SAVE_MS);
+  }
   const closeFiles = () =>
     endAll(
       [

@@ -58,6 +58,27 @@ test("a start restores all committed data, and applies few commands for that", a
   expect(applied).toBeLessThan(500);
 });
 
+test("a stop saves changes that were too costly to save before, so that the next start need not apply them", async () => {
+  cluster = await LocalCluster.start(1);
+  await cluster.leader();
+  const writeAll = async (value: string): Promise<void> => {
+    for (let from = 0; from < 12_000; from += 100) {
+      const success = Array.from({ length: 100 }, (_, at) => put(`key ${from + at}`, value));
+      await cluster.node("m1").member.propose({ type: "txn", compare: [], success, failure: [] });
+    }
+  };
+  await writeAll("a".repeat(1_000));
+  await writeAll("b");
+  await cluster.stop("m1");
+  let applied = 0;
+  cluster.onApplied = (_, { type }) => {
+    if (type === "txn") applied += 100;
+  };
+  const again = await cluster.run("m1");
+  expect([keyCountOf(again.member.store()), valueAt(again, "key 11999")]).toEqual([12_000, "b"]);
+  expect(applied).toBeLessThan(5_000);
+});
+
 test("a start that takes many turns to apply its log opens the port for clients only after the last", async () => {
   cluster = await LocalCluster.start(1);
   await cluster.leader();

@@ -107,6 +107,11 @@ export class Compaction {
     return isAlone && changes >= PERIOD_CHANGES_MIN && now - (this.#firstAppliedAt ?? now) >= this.#periodMs;
   }
 
+  /** Whether a member that stops should save its state, whatever that costs: its next start would have much to apply. */
+  get isDueAtStop(): boolean {
+    return this.#since(this.#saved).changes >= CHANGES_MIN;
+  }
+
   /** The data to keep about a state that is being saved. */
   mark(checkpoint: Checkpoint): Mark {
     this.#firstAppliedAt = null;

@@ -59,6 +59,7 @@ function follower(
     pending: 0,
     isHung: false,
     stop: () => undefined,
+    saveAtStop: () => Promise.resolve(),
   };
   const member = new Member({
     identity: {

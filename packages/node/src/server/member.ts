@@ -342,6 +342,10 @@ export class Member implements Backend {
     this.#replication.stop();
   }
 
+  saveAtStop(): Promise<void> {
+    return this.#replication.saveAtStop();
+  }
+
   get pending(): number {
     return this.#replication.pending;
   }

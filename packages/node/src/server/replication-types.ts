@@ -88,4 +88,6 @@ export type Replication = {
   readonly pending: number;
   readonly isHung: boolean;
   stop(): void;
+  /** Call it after `stop`. Saves the state if that makes the next start much shorter. */
+  saveAtStop(): Promise<void>;
 };

@@ -17,6 +17,7 @@ import type { TotalOrderProtocol, TotalOrderView } from "@quorate/core";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
 import { memoryShares, onReleased } from "../memory.ts";
 import { Shell } from "../shell/shell.ts";
+import type { Checkpoint } from "../storage/index.ts";
 import {
   archivedBetween,
   changesBetween,
@@ -387,6 +388,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#reads.stop();
   }
 
+  async saveAtStop(): Promise<void> {
+    if (!this.#shell.isHung && isSwept(this.store)) await this.#saver.saveAtStop(() => this.#checkpoint());
+  }
+
   /** Null if the disk hangs, since another member may lead by now. */
   #knownLeader(): NodeId | null {
     return this.#shell.isHung ? null : this.#view.leader;
@@ -477,8 +482,12 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const followers = this.followers();
     const cut = this.#saver.cut(followers);
     if (cut !== null) this.#request({ type: "compact", index: cut.applied, chunks: cut.chunks });
+    this.#saver.saveIfDue(() => this.#checkpoint(), followers, diskSizeOf(this.store));
+  }
+
+  #checkpoint(): Checkpoint {
     const { applied, state } = this.#applier.replica;
-    this.#saver.saveIfDue(() => ({ applied, chunks: machine.toChunks(state) }), followers, diskSizeOf(state.machine));
+    return { applied, chunks: machine.toChunks(state) };
   }
 
   #onTurn(state: State<TotalOrderView<S>>): void {

@@ -3,12 +3,13 @@
 import type { Plain } from "@quorate/core";
 import { expect, test } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
+import type { Checkpoint } from "../storage/index.ts";
 import { StateSaver } from "./state-saver.ts";
 
 const LIMIT = 1_000;
 
 /** A saver whose disk is always busy: other commands change as much as is written. */
-function busy() {
+function busy(save: (checkpoint: Checkpoint) => Promise<void> = () => Promise.resolve()) {
   const writes: (() => void)[] = [];
   const written: Plain[] = [];
   const clock = new FakeClock();
@@ -16,7 +17,7 @@ function busy() {
   const saver = new StateSaver({
     storage: {
       settle: () => Promise.resolve(),
-      save: () => Promise.resolve(),
+      save,
       storeChunks: (chunks) => {
         written.push(...chunks);
         return new Promise((resolve) => writes.push(resolve));
@@ -188,4 +189,24 @@ test("a cheap save is not put off because its changes have moved values into the
   saver.onArchived(100_000);
   saver.saveIfDue(() => ({ applied: 1, chunks: [] }), null, Infinity);
   expect(saved).toEqual([1]);
+});
+
+test.each([
+  { later: 4_999, saved: [1] },
+  { later: 5_000, saved: [1, 2] },
+])("a stop waits for the save under way, and after $later more changes has saved $saved", async ({ later, saved }) => {
+  const ended: number[] = [];
+  let isSaving = false;
+  const { saver } = busy(async ({ applied }) => {
+    expect(isSaving).toBe(false);
+    isSaving = true;
+    await new Promise((resolve) => setImmediate(resolve));
+    isSaving = false;
+    ended.push(applied);
+  });
+  saver.onApplied("first", 10_000);
+  saver.saveIfDue(() => ({ applied: 1, chunks: [] }), null, 10 * LIMIT);
+  saver.onApplied("second", later);
+  await saver.saveAtStop(() => ({ applied: 2, chunks: [] }));
+  expect(ended).toEqual(saved);
 });

@@ -43,7 +43,8 @@ export class StateSaver {
   /** The last commit index, and when it changed. */
   #committed = 0;
   #committedAt = 0;
-  #isSaving = false;
+  /** The save that is under way. */
+  #saving: Promise<void> | null = null;
   /** The size of versions that deletions have moved into the history, and of commands, up to the last `relieve`. */
   #archived = 0;
   #relievedAt = 0;
@@ -134,18 +135,24 @@ export class StateSaver {
     // What was moved into the history only counts against the memory. The cheap saves that keep a start short go on.
     const isFull = !isSmall && storage.changedBytes + this.#archived >= limits.changedBytes;
     const changedBytes = isFull ? limits.changedBytes : storage.changedBytes;
-    if (this.#isSaving || !this.#compaction.isDue(begun, changedBytes, { isAlone, isSmall })) return;
-    this.#isSaving = true;
+    if (this.#saving !== null || !this.#compaction.isDue(begun, changedBytes, { isAlone, isSmall })) return;
     const checkpoint = present();
     const mark = this.#compaction.mark(checkpoint);
     this.#archived = 0;
     this.#relievedAt = this.#compaction.appliedBytes;
     this.#replaced += storage.changedBytes;
-    storage.save(checkpoint).then(() => {
-      this.#isSaving = false;
+    this.#saving = storage.save(checkpoint).then(() => {
+      this.#saving = null;
       this.#savedAt = clock.now();
       this.#compaction.onSaved(mark, this.#savedAt - begun);
-    }, onFailure);
+    });
+    this.#saving.catch(onFailure);
+  }
+
+  /** Finishes the save under way, and saves the last state if the next start would have much to apply. */
+  async saveAtStop(last: () => Checkpoint): Promise<void> {
+    await this.#saving;
+    if (this.#compaction.isDueAtStop) await this.#options.storage.save(last());
   }
 
   /**

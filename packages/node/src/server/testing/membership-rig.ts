@@ -90,6 +90,7 @@ export class Rig {
       pending: 0,
       isHung: false,
       stop: () => undefined,
+      saveAtStop: () => Promise.resolve(),
     };
     this.membership = new Membership({
       identity: { version: 1, protocol: "raft", clusterId: "c", memberId: A, bootstrap: voters, members: founders },

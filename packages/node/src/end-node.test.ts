@@ -1,0 +1,40 @@
+import { afterEach, expect, test, vi } from "vitest";
+import { endNode } from "./end-node.ts";
+
+afterEach(() => vi.useRealTimers());
+
+function ending(saveAtStop: () => Promise<void>, error: Error | null = null) {
+  const [close, warn] = [vi.fn(() => Promise.resolve()), vi.fn()];
+  const ended = endNode({
+    error,
+    member: { retire: () => Promise.resolve(), stop: () => undefined, saveAtStop },
+    api: null,
+    peers: { close: () => Promise.resolve() },
+    storage: { close },
+    recording: null,
+    log: { debug: vi.fn(), info: vi.fn(), warn },
+    onFlush: () => undefined,
+  });
+  return { ended, close, warn };
+}
+
+test("a stop gives up saving the state after five seconds, and closes the storage as usual", async () => {
+  vi.useFakeTimers();
+  const { ended, close } = ending(() => new Promise(() => undefined));
+  await vi.advanceTimersByTimeAsync(4_999);
+  expect(close).not.toHaveBeenCalled();
+  await vi.advanceTimersByTimeAsync(1);
+  expect([await ended, close.mock.calls.length]).toEqual(["stopped", 1]);
+});
+
+test("a last save that fails is only a warning", async () => {
+  const { ended, warn } = ending(() => Promise.reject(new Error("full")));
+  expect(await ended).toBe("stopped");
+  expect(warn).toHaveBeenCalledWith({ reason: "full" }, "saving the state has failed");
+});
+
+test("a member that has failed saves nothing", async () => {
+  const save = vi.fn(() => Promise.resolve());
+  await ending(save, new Error("damaged")).ended;
+  expect(save).not.toHaveBeenCalled();
+});
