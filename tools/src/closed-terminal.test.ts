@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { stripVTControlCharacters } from "node:util";
+import { freePorts } from "@quorate/node";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { freePorts } from "../../packages/node/src/free-ports.ts";
 
 const PACKAGES = fileURLToPath(new URL("../../packages", import.meta.url));
 const hasScript = process.platform === "linux" && spawnSync("script", ["--version"]).status === 0;
