@@ -27,6 +27,15 @@ test("a stop gives up saving the state after five seconds, and closes the storag
   expect([await ended, close.mock.calls.length]).toEqual(["stopped", 1]);
 });
 
+test("a save that was given up is no failure when the closed storage refuses it", async () => {
+  vi.useFakeTimers();
+  const { ended, warn } = ending(
+    () => new Promise((_, reject) => setTimeout(() => reject(new Error("closed")), 6_000)),
+  );
+  await vi.advanceTimersByTimeAsync(6_000);
+  expect([await ended, warn.mock.calls]).toEqual(["stopped", []]);
+});
+
 test("a last save that fails is only a warning", async () => {
   const { ended, warn } = ending(() => Promise.reject(new Error("full")));
   expect(await ended).toBe("stopped");

@@ -11,7 +11,7 @@ export type NodeEnd = "stopped" | "hung";
 /** How long a stopping node waits for its last writes. */
 const LAST_FLUSH_MS = 10_000;
 
-/** How long it waits for its state to be saved. The log has everything, so that only shortens the next start. */
+/** How much of that time it waits for its state to be saved. The log has everything, so that only shortens the next start. */
 const LAST_SAVE_MS = 5_000;
 
 type Running = {
@@ -48,12 +48,14 @@ export async function endNode({
     log,
   );
   onFlush(true);
-  if (error === null && member !== null) {
-    await endInTime(() => endAll([["saving the state", () => member.saveAtStop()]], log), LAST_SAVE_MS);
-  }
+  const save = async (): Promise<void> => {
+    if (error !== null || member === null || (await endInTime(() => member.saveAtStop(), LAST_SAVE_MS))) return;
+    log.info({}, "saving the state takes too long; nothing is lost, but the next start has more to apply");
+  };
   const closeFiles = () =>
     endAll(
       [
+        ["saving the state", save],
         ["closing the storage", () => storage.close()],
         ["closing the recording", async () => await recording?.close()],
       ],
