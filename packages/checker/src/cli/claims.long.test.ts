@@ -30,6 +30,20 @@ test("a claim with a property that no model has is an error of the spec", async 
   expect([stdout, code]).toEqual(["", EXIT.load]);
 });
 
+test("a model that can't be built has a cell without answers", async () => {
+  const text = counter({ good: ["small"] }).replace("=> model({ n:", "=> model(far ? null.n : { n:");
+  workplace.write("unbuilt.ts", text);
+  const { stdout, code } = await workplace.check("run", "unbuilt.ts", "--json");
+  expect(
+    stdout
+      .trim()
+      .split("\n")
+      .at(-1)
+      ?.match(/"unknown"/g),
+  ).toHaveLength(2);
+  expect(code).toBe(EXIT.load);
+});
+
 test("a property may exist only in models that are not part of the gate", async () => {
   workplace.write("some.ts", counter({ good: ["small", "returns"] }));
   const models = {

@@ -268,6 +268,9 @@ program.allowExcessArguments().action(async (options: GateOptions, { args: [word
   await finishSaving(options, gateCommand);
 });
 
+let earlyEnd = "has called process.exit";
+// Node emits this only if it has nothing left to do.
+process.once("beforeExit", () => (earlyEnd = "awaits a promise that never settles"));
 process.on("exit", rejectEarlySuccess);
 await program.parseAsync().catch((error: unknown) => {
   finish(exitCodeOf(error));
@@ -278,7 +281,7 @@ process.off("exit", rejectEarlySuccess);
 function rejectEarlySuccess(code: number): void {
   if (code !== EXIT.ok) return;
   process.stderr.write(
-    "quorate-check: The spec's code has called process.exit, so there is no verdict. Remove that call.\n",
+    `quorate-check: The spec's code ${earlyEnd}, so the command ends without a verdict. Remove that.\n`,
   );
   finish(EXIT.evaluation);
 }

@@ -125,6 +125,15 @@ test("a violation that was found before Ctrl-C is among the results", async () =
   expect((await workplace.check("merge", "early.json")).code).toBe(EXIT.safety);
 });
 
+test("a part that can't load its work hides neither its error nor the results of the others", async () => {
+  await workplace.check("run", "grid.ts:breaks", "counter.ts:holds", "--shard", "2/2", "--results", "found.json");
+  await workplace.check("run", "grid.ts:breaks", "absent.ts", "--shard", "1/2", "--results", "unloaded.json");
+  const { stdout, code } = await workplace.check("merge", "unloaded.json", "found.json", "--junit", "both.xml");
+  expect(stdout).toMatch(/does not hold[^]*FAIL .*absent\.ts[^]*Incomplete, without part 1/);
+  expect(workplace.read("both.xml")).toMatch(/grid[^]*absent\.ts/);
+  expect(code).toBe(EXIT.load);
+});
+
 test("parts without work are not missed", async () => {
   const { stdout, code } = await workplace.check("merge", saved(EXIT.ok, 99_999_999_999, 3));
   expect(stdout).toContain("Incomplete, without part 2, 3: ");

@@ -58,6 +58,7 @@ const schema: z.ZodType<ShardResults> = z.object({
   parts: z.int().positive(),
   whole: z.string(),
   sources: z.string().exactOptional(),
+  isUnloaded: z.literal(true).exactOptional(),
   size: z.int().nonnegative().max(SIZE_MAX),
   seconds: z.number(),
   results: z.array(z.object({ index: z.int(), exitCode, report: z.string(), outcome, table })),
@@ -65,7 +66,11 @@ const schema: z.ZodType<ShardResults> = z.object({
 
 export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOptions, "junit"> = {}): ExitCode {
   const console = openConsole(false);
-  const all = files.map((file) => ({ file, ...read(file) }));
+  const given = files.map((file) => ({ file, ...read(file) }));
+  const loaded = given.filter(({ isUnloaded }) => isUnloaded !== true);
+  const all = loaded.length > 0 ? loaded : given;
+  // The errors of parts that could not load their work, if others could.
+  const faults = given.filter((part) => !all.includes(part)).flatMap((part) => part.results);
   const [first, ...others] = all;
   if (first === undefined) throw new UserError(EXIT.usage, "No file of results is named.");
   for (const { file, whole, parts } of others) {
@@ -83,14 +88,16 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   const results = withoutRepeats(all.flatMap((part) => part.results)).filter(
     ({ index }) => index >= 0 && index < first.size,
   );
-  for (const { report } of results) console.report(report);
+  for (const { report } of [...results, ...faults]) console.report(report);
   for (const whole of joinTables(results.flatMap((result) => result.table ?? []))) {
     console.report("");
     reportMatrix(console, whole);
   }
   const codes = results.map((result) => result.exitCode);
   const outcomes = results.flatMap((result) => result.outcome ?? []);
-  if (junit !== undefined) writeJunit(junit, withMissing(outcomes, first.size));
+  if (junit !== undefined)
+    writeJunit(junit, [...withMissing(outcomes, first.size), ...faults.flatMap((fault) => fault.outcome ?? [])]);
+  const code = gravest([...codes, ...faults.map((fault) => fault.exitCode)]);
   const { green, red, yellow } = console.colors;
   const good = codes.filter((code) => code === EXIT.ok).length;
   const most = all.reduce((longest, { seconds }) => Math.max(longest, seconds), 0);
@@ -101,14 +108,14 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     const missing = Array.from({ length: due }, (_, index) => index + 1).filter((part) => !found.has(part));
     const why = missing.length === 0 ? "a part was stopped before its end" : `without part ${missing.join(", ")}`;
     console.report(yellow(`\nIncomplete, ${why}: ${codes.length} of ${first.size} results, ${good} as expected.`));
-    return gravest([...codes, EXIT.incomplete]);
+    return gravest([code, EXIT.incomplete]);
   }
   const machines = new Set(all.map(({ part }) => part)).size;
-  const verdict = good === first.size ? green("All hold") : red("Not all hold");
+  const verdict = code === EXIT.ok ? green("All hold") : red("Not all hold");
   console.report(
     `\n${verdict}: ${good} of ${first.size} came out as expected, in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}.`,
   );
-  return gravest(codes);
+  return code;
 }
 
 /** One result for each piece of work, in their order. A part that was run again has left several. */

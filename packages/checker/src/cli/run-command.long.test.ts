@@ -101,8 +101,14 @@ test.concurrent.for(["run", "simulate"])("Ctrl-C ends %s while a spec's module d
 test.concurrent("a spec that exits the process with 0 is no success", async () => {
   workplace.write("exits.ts", workplace.read("endless.ts").replace(/process\.stderr\.write\(.*\)/, "process.exit(0)"));
   const { stderr, code } = await workplace.check("run", "exits.ts");
-  expect(stderr).toContain("has called process.exit, so there is no verdict");
+  expect(stderr).toContain("has called process.exit, so the command ends without a verdict");
   expect(code).toBe(EXIT.evaluation);
+});
+
+test.concurrent("a spec that waits for ever is told so", async () => {
+  workplace.write("waits.ts", "await new Promise(() => {});");
+  const { stderr, code } = await workplace.check("run", "waits.ts");
+  expect([stderr, code]).toEqual([expect.stringContaining("awaits a promise that never settles"), EXIT.evaluation]);
 });
 
 test.concurrent("--seed hashes states otherwise, and finds the same", async () => {

@@ -15,7 +15,7 @@ import { judge, reasonOf } from "../expectation.ts";
 import type { Outcome } from "../expectation.ts";
 import type { Expectation } from "../manifest.ts";
 import { resultJson } from "../report/json.ts";
-import { cellOf, joinTables, matrixJson, reportMatrix } from "../report/matrix.ts";
+import { cellOf, joinTables, matrixJson, reportMatrix, unknownCellOf } from "../report/matrix.ts";
 import type { Table } from "../report/matrix.ts";
 import { reportModelLine } from "../report/model-line.ts";
 import { reportReduction } from "../report/reduction.ts";
@@ -99,19 +99,18 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
     const done = await runOne(console, selection.files, spec, found, options, signal, matrix !== undefined).catch(
       userErrorAsResult,
     );
-    if (done instanceof UserError) run.fail(index, done);
-    else {
-      const table = matrix && {
-        spec: selection.files.name,
-        ...(options.specs === undefined ? {} : { specs: options.specs }),
-        matrix,
-        cells: [cellOf(matrix, { ...found, result: done.result })],
-      };
-      if (table !== undefined) tables.push(table);
-      run.end(index, done.verdict, table);
-    }
-    const ended = codes.push(done instanceof UserError ? done.exitCode : done.verdict.exitCode);
-    const isStopped = signal.aborted || (!(done instanceof UserError) && done.result.limit === "interrupted");
+    const isFault = done instanceof UserError;
+    const table = matrix && {
+      spec: selection.files.name,
+      ...(options.specs === undefined ? {} : { specs: options.specs }),
+      matrix,
+      cells: [isFault ? unknownCellOf(matrix, found) : cellOf(matrix, { ...found, result: done.result })],
+    };
+    if (table !== undefined) tables.push(table);
+    if (isFault) run.fail(index, done, table);
+    else run.end(index, done.verdict, table);
+    const ended = codes.push(isFault ? done.exitCode : done.verdict.exitCode);
+    const isStopped = signal.aborted || (!isFault && done.result.limit === "interrupted");
     if (isStopped && ended < indices.length) {
       console.report(console.colors.yellow(`\nStopped after ${ended} of ${indices.length} models.`));
       codes.push(EXIT.incomplete);

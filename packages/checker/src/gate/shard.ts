@@ -66,14 +66,14 @@ export interface ShardResults extends Shard {
   readonly whole: string;
   /** A hash of the specs, of their manifests and mutants, and of all that they import. Earlier versions did not save it. */
   readonly sources?: string;
+  /** Set if the part could not load its work. Its only result is that error, and it says nothing about the whole. */
+  readonly isUnloaded?: true;
   readonly size: number;
   readonly seconds: number;
   readonly results: readonly WorkResult[];
 }
 
 export const FORMAT = "quorate-check results 1";
-
-const WHOLE: Shard = { part: 1, parts: 1 };
 
 /** The only work of a command that could not load its own. */
 const LOADING: Work = { title: "all can be loaded", cost: 0, spec: "quorate-check", file: "." };
@@ -161,7 +161,7 @@ export class ShardRun {
     } catch (error) {
       const isSaved = options.results !== undefined || options.junit !== undefined;
       if (!isSaved || !(error instanceof UserError) || error.exitCode !== EXIT.load) throw error;
-      const run = new ShardRun(openConsole(false), [LOADING], { ...options, shard: WHOLE }, null);
+      const run = new ShardRun(openConsole(false), [LOADING], options, null);
       run.fail(0, error);
       return error.exitCode;
     }
@@ -170,7 +170,7 @@ export class ShardRun {
   private constructor(
     console: Console,
     all: readonly Work[],
-    { shard = WHOLE, results, junit }: ShardOptions,
+    { shard = { part: 1, parts: 1 }, results, junit }: ShardOptions,
     sources: string | null,
   ) {
     this.#all = all;
@@ -210,10 +210,10 @@ export class ShardRun {
   }
 
   /** Ends a piece of work that could not be done, and says why. */
-  fail(index: number, { exitCode, message }: UserError): void {
+  fail(index: number, { exitCode, message }: UserError, table?: Table): void {
     this.console.note(`quorate-check: ${message}`);
     this.#lines.push(`FAIL  ${message}`);
-    this.end(index, { exitCode, reason: message, seconds: 0 });
+    this.end(index, { exitCode, reason: message, seconds: 0 }, table);
   }
 
   /** Tells servers that run checks about all that has ended. */
@@ -245,6 +245,7 @@ export class ShardRun {
       ...this.#shard,
       whole: createHash("sha256").update(titles).digest("hex"),
       ...(this.#sources === null ? {} : { sources: this.#sources }),
+      ...(this.#all[0] === LOADING ? { isUnloaded: true } : {}),
       size: this.#all.length,
       seconds: Math.round((performance.now() - this.#started) / 1000),
       results: this.#results,

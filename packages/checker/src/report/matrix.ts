@@ -41,11 +41,24 @@ export interface Table {
   readonly cells: readonly Cell[];
 }
 
-export function cellOf({ rows, columns, claims }: Matrix, { model, parameters, result }: MatrixRun): Cell {
+/** The cell of a model that has no result. */
+export function unknownCellOf(
+  { rows, columns, claims }: Matrix,
+  { model, parameters }: Omit<MatrixRun, "result">,
+): Cell {
   return {
     model,
     row: Object.fromEntries(rows.map((name) => [name, parameters[name] ?? ""])),
     column: parameters[columns] ?? "",
+    answers: Object.fromEntries(Object.keys(claims).map((claim) => [claim, "unknown"])),
+    broken: [],
+  };
+}
+
+export function cellOf(matrix: Matrix, { result, ...run }: MatrixRun): Cell {
+  const { claims } = matrix;
+  return {
+    ...unknownCellOf(matrix, run),
     answers: Object.fromEntries(Object.entries(claims).map(([claim, names]) => [claim, answerOf(names, result)])),
     broken: Object.entries(claims).flatMap(([claim, names]) => {
       const trace = result.properties.find((own) => own.verdict === "violated" && names.includes(own.name))?.trace;
