@@ -7,7 +7,6 @@ import { NO_NOTES } from "../engine/notes.ts";
 import { predicatesOf } from "../engine/predicates.ts";
 import { named } from "../engine/named.ts";
 import { Tuples } from "../engine/tuples.ts";
-import type { Read } from "../engine/reads.ts";
 import { Recorder } from "../engine/recorder.ts";
 import type {
   ActionDescription,
@@ -100,14 +99,13 @@ export class ModelSystem implements System {
       given: () => `the state ${show([this.describeState(this.from)])}`,
       orders: hasher.fieldOrders,
     };
-    const membership = (element: number): Read => this.#expanded.membership(element);
     this.actions = Object.keys(model.actions);
     this.#instances = Object.values(model.actions).flatMap((definition, action) =>
       choicesOf(definition.exists).map((choice) => {
         const name = `action ${this.actions[action]}${Object.keys(choice).length > 0 ? ` of ${encode(choice)}` : ""}`;
         const given = named(`the choice of action ${this.actions[action]}`, deepFreeze(choice));
         const readsWhole = (): boolean => changes.readsWhole;
-        const state = modelView(this.layout, tuples, { recorder, cursor: this.from, readsWhole, membership });
+        const state = modelView(this.layout, tuples, { recorder, cursor: this.from, readsWhole });
         const call = (): readonly PlainUpdate[] => {
           this.calls++;
           return updates.checked(givenAtOnce(definition.next(state, given)));
@@ -196,8 +194,6 @@ export class ModelSystem implements System {
   }
 
   successorsBy(instance: number, sink: Sink): void {
-    this.#expanded.replace(this.from);
-    this.#isExpanded = false;
     const { action, changes } = this.#instances[instance] as Instance;
     for (const change of changes.evaluate()) this.#apply(sink, change, action, instance);
   }
@@ -277,13 +273,13 @@ export class ModelSystem implements System {
     sink.emit(slots.length + elements.length, lo | 0, hi | 0, NO_NOTES, -1, -1);
   }
 
-  /** Emits the state at `from` with a change. Most successors are known, so the fingerprint comes before the words. */
+  /** Emits the state at `from` with a change. */
   #apply(sink: Sink, change: Change, action: number, detail: number): void {
-    const { slots, added, removed } = change;
-    const { from, layout } = this;
-    const { words, at } = from;
-    let lo = (from.lo + change.lo) | 0;
-    let hi = (from.hi + change.hi) | 0;
+    const { slots, ids, added, removed } = change;
+    const { words, at, length } = this.from;
+    const layout = this.layout;
+    let lo = (this.from.lo + change.lo) | 0;
+    let hi = (this.from.hi + change.hi) | 0;
     for (let index = 0; index < slots.length; index++) {
       const slot = slots[index] as number;
       const before = words[at + slot] as number;
@@ -291,49 +287,47 @@ export class ModelSystem implements System {
       lo = (lo - (table.lo[before] as number)) | 0;
       hi = (hi - (table.hi[before] as number)) | 0;
     }
-    const { elements } = layout;
-    for (let index = 0; index < added.length; index++) {
-      const element = added[index] as number;
-      if (this.#expanded.has(element)) continue;
-      lo = (lo + (elements.lo[element] as number)) | 0;
-      hi = (hi + (elements.hi[element] as number)) | 0;
-    }
-    for (let index = 0; index < removed.length; index++) {
-      const element = removed[index] as number;
-      if (!this.#expanded.has(element)) continue;
-      lo = (lo - (elements.lo[element] as number)) | 0;
-      hi = (hi - (elements.hi[element] as number)) | 0;
-    }
-    // A step that changes nothing breaks no refinement.
-    const needsWords = this.isSuspect && (lo !== from.lo || hi !== from.hi);
-    if (!needsWords && sink.isKnown(lo, hi, action)) return;
-    sink.emit(this.#write(sink, change), lo, hi, NO_NOTES, action, detail);
-  }
+    if (!this.isSuspect && added.length + removed.length === 0 && sink.isKnown(lo, hi, action)) return;
 
-  /** Writes the words of the state at `from` with a change, and returns their number. */
-  #write(sink: Sink, { slots, ids, added, removed }: Change): number {
-    const { words, at, length } = this.from;
-    const bagAt = this.layout.slots;
     sink.reserve(length + added.length);
     const next = sink.words;
     const to = sink.at;
-    for (let slot = 0; slot < bagAt; slot++) next[to + slot] = words[at + slot] as number;
+    for (let slot = 0; slot < layout.slots; slot++) next[to + slot] = words[at + slot] as number;
     for (let index = 0; index < slots.length; index++) next[to + (slots[index] as number)] = ids[index] as number;
 
     // Keeps the elements in ascending order: the old ones without the removed, merged with the added.
-    let end = to + bagAt;
+    const table = layout.elements;
+    let end = to + layout.slots;
     let taken = 0;
     let dropped = 0;
-    for (let index = at + bagAt; index < at + length; index++) {
+    for (let index = at + layout.slots; index < at + length; index++) {
       const element = words[index] as number;
       for (; taken < added.length && (added[taken] as number) <= element; taken++) {
-        if (added[taken] !== element) next[end++] = added[taken] as number;
+        const fresh = added[taken] as number;
+        if (fresh === element) continue;
+        next[end++] = fresh;
+        lo += table.lo[fresh] as number;
+        hi += table.hi[fresh] as number;
       }
       while (dropped < removed.length && (removed[dropped] as number) < element) dropped++;
-      if (dropped === removed.length || removed[dropped] !== element) next[end++] = element;
+      if (dropped < removed.length && removed[dropped] === element) {
+        lo -= table.lo[element] as number;
+        hi -= table.hi[element] as number;
+        continue;
+      }
+      next[end++] = element;
     }
-    for (; taken < added.length; taken++) next[end++] = added[taken] as number;
-    return end - to;
+    for (; taken < added.length; taken++) {
+      const fresh = added[taken] as number;
+      next[end++] = fresh;
+      lo += table.lo[fresh] as number;
+      hi += table.hi[fresh] as number;
+    }
+    lo |= 0;
+    hi |= 0;
+    // A step that changes nothing breaks no refinement.
+    if (lo === this.from.lo && hi === this.from.hi && sink.isKnown(lo, hi, action)) return;
+    sink.emit(end - to, lo, hi, NO_NOTES, action, detail);
   }
 }
 

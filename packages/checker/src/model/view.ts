@@ -4,7 +4,6 @@ import type { Plain } from "@quorate/core";
 import { named } from "../engine/named.ts";
 import { ABSENT } from "../engine/pair-map.ts";
 import { MembershipRead, SlotRead } from "../engine/reads.ts";
-import type { Read } from "../engine/reads.ts";
 import type { Tuples } from "../engine/tuples.ts";
 import { bagList, perEvaluation } from "../engine/views.ts";
 import type { ViewContext } from "../engine/views.ts";
@@ -12,13 +11,8 @@ import { copyOf } from "../values/copy.ts";
 import type { Layout } from "./layout.ts";
 import type { ModelState, Variables } from "./model.ts";
 
-interface ModelContext extends ViewContext {
-  /** A faster way to read whether an element is in the bag. */
-  readonly membership?: (element: number) => Read;
-}
-
 /** The state at the cursor, for one function. */
-export function modelView(layout: Layout, tuples: Tuples, context: ModelContext): ModelState<Variables> {
+export function modelView(layout: Layout, tuples: Tuples, context: ViewContext): ModelState<Variables> {
   const { cursor, recorder } = context;
   const state = {};
   const define = (target: object, name: string, get: () => unknown): void => {
@@ -54,14 +48,14 @@ export function modelView(layout: Layout, tuples: Tuples, context: ModelContext)
 }
 
 /** A set variable: the elements of the bag with its name. */
-function setOf(name: string, layout: Layout, tuples: Tuples, context: ModelContext): readonly Plain[] {
+function setOf(name: string, layout: Layout, tuples: Tuples, context: ViewContext): readonly Plain[] {
   const { elements } = layout;
   const { cursor, recorder } = context;
   const has = (item: Plain): boolean => {
     const known = elements.find({ variable: name, item });
     // A new item is stored, so it is copied: its creator must not change it later, and must not find it frozen.
     const element = known === ABSENT ? elements.intern({ variable: name, item: copyOf(item, "same") }) : known;
-    return recorder.take(context.membership?.(element) ?? new MembershipRead(cursor, layout.slots, element)) === 1;
+    return recorder.take(new MembershipRead(cursor, layout.slots, element)) === 1;
   };
   const set: readonly Plain[] = bagList(
     context,
