@@ -27,7 +27,7 @@ test("a stop gives up saving the state after five seconds, and closes the storag
   expect([await ended, close.mock.calls.length]).toEqual(["stopped", 1]);
 });
 
-test("a save that was given up is no failure when the closed storage refuses it", async () => {
+test("a save that was given up gives no warning when the closed storage refuses it", async () => {
   vi.useFakeTimers();
   const { ended, warn } = ending(
     () => new Promise((_, reject) => setTimeout(() => reject(new Error("closed")), 6_000)),

@@ -134,6 +134,13 @@ test("a part that can't load its work hides neither its error nor the results of
   expect(code).toBe(EXIT.load);
 });
 
+test("results that are complete and good don't hide a part that could not load its work", async () => {
+  await workplace.check("run", "counter.ts:holds", "--results", "good.json");
+  await workplace.check("run", "absent.ts", "--results", "absent.json");
+  const merged = await workplace.check("merge", "good.json", "absent.json");
+  expect(merged).toMatchObject({ code: EXIT.load, stdout: expect.stringContaining("Not all hold") });
+});
+
 test("parts without work are not missed", async () => {
   const { stdout, code } = await workplace.check("merge", saved(EXIT.ok, 99_999_999_999, 3));
   expect(stdout).toContain("Incomplete, without part 2, 3: ");

@@ -98,7 +98,7 @@ test.concurrent.for(["run", "simulate"])("Ctrl-C ends %s while a spec's module d
   expect(ended).toMatchObject({ stdout: "", code: null });
 });
 
-test.concurrent("a spec that exits the process with 0 is no success", async () => {
+test.concurrent("a spec that exits the process with 0 does not pass", async () => {
   workplace.write("exits.ts", workplace.read("endless.ts").replace(/process\.stderr\.write\(.*\)/, "process.exit(0)"));
   const { stderr, code } = await workplace.check("run", "exits.ts");
   expect(stderr).toContain("has called process.exit, so the command ends without a verdict");
