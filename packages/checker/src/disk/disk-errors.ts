@@ -2,7 +2,7 @@
 
 import { errorText } from "@quorate/core/words";
 
-/** The disk can't be used: files are missing, or can't be read. */
+/** The disk can't be used: files are missing or damaged, or can't be read. */
 export class DiskError extends Error {}
 
 /** The disk takes no more, for instance since it is full. What is there can still be read. */

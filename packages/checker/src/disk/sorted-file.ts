@@ -1,10 +1,12 @@
 /** Fingerprints in a file, in ascending order. They can be read and merged in one pass, and not looked up. */
 
 import { closeSync, openSync, readSync, renameSync, rmSync, writeSync } from "node:fs";
+import { checksumOf, damaged, EMPTY_CHECKSUM } from "./checksum.ts";
 import { toDisk } from "./disk-errors.ts";
 
 /** A fingerprint as two words, low half first: in memory and in the file, an unsigned integer of 64 bits. */
 const WORDS = 2;
+const BYTES = WORDS * Uint32Array.BYTES_PER_ELEMENT;
 /** So many fingerprints are read or written at once. */
 const PORTION = 1 << 17;
 
@@ -12,6 +14,9 @@ const PORTION = 1 << 17;
 class Reader {
   lo = 0;
   hi = 0;
+  /** Of all that was read so far. */
+  bytes = 0;
+  checksum = EMPTY_CHECKSUM;
   #file: number | null;
   readonly #words = new Uint32Array(PORTION * WORDS);
   #at = 0;
@@ -43,7 +48,10 @@ class Reader {
       read = readSync(this.#file, bytes, filled, bytes.length - filled, null);
     }
     this.#at = 0;
-    this.#end = filled / Uint32Array.BYTES_PER_ELEMENT;
+    // A damaged file may end within a fingerprint.
+    this.#end = Math.floor(filled / BYTES) * WORDS;
+    this.bytes += filled;
+    this.checksum = checksumOf(this.#words.subarray(0, this.#end), this.checksum);
     return this.#end > 0;
   }
 }
@@ -52,6 +60,7 @@ class Reader {
 class Writer {
   smallestGap: number = 2 ** 64;
   size = 0;
+  checksum = EMPTY_CHECKSUM;
   readonly #file: number | null;
   readonly #words = new Uint32Array(PORTION * WORDS);
   #at = 0;
@@ -82,13 +91,15 @@ class Writer {
     const file = this.#file;
     const bytes = new Uint8Array(this.#words.buffer, 0, this.#at * Uint32Array.BYTES_PER_ELEMENT);
     if (file !== null) for (let at = 0; at < bytes.length;) at += toDisk(() => writeSync(file, bytes, at));
+    this.checksum = checksumOf(this.#words.subarray(0, this.#at), this.checksum);
     this.#at = 0;
   }
 }
 
 export class SortedFile {
   readonly #path: string;
-  #exists = false;
+  /** Null until there is a file. */
+  #written: { readonly bytes: number; readonly checksum: number } | null = null;
   size = 0;
   /** The smallest distance between two fingerprints, as by `VisitedSet`. */
   smallestGap: number = 2 ** 64;
@@ -104,13 +115,15 @@ export class SortedFile {
    * @param onKnown called for each of them that was in the file
    * @param isLast whether only the counts are needed afterwards, so that nothing has to be written
    * @throws WriteError if the disk takes no more. The file is then as it was, and `onKnown` was called for some
+   * @throws DiskError if the file has changed
    */
   merge(words: Uint32Array<ArrayBuffer>, onKnown: (lo: number, hi: number) => void, isLast = false): void {
     // Typed arrays of 64-bit integers are sorted by value without a call for each comparison.
     new BigUint64Array(words.buffer, words.byteOffset, words.length / WORDS).sort();
     const merged = `${this.#path}.new`;
+    const written = this.#written;
     const writer = new Writer(isLast ? null : merged);
-    const old = new Reader(this.#exists ? this.#path : null);
+    const old = new Reader(written === null ? null : this.#path);
     let isWhole = false;
     try {
       let isOld = old.next();
@@ -123,6 +136,8 @@ export class SortedFile {
         else writer.write(lo, hi);
       }
       for (; isOld; isOld = old.next()) writer.write(old.lo, old.hi);
+      if (written !== null && (old.bytes !== written.bytes || old.checksum !== written.checksum))
+        throw damaged(this.#path);
       writer.flush();
       isWhole = true;
     } finally {
@@ -132,7 +147,7 @@ export class SortedFile {
     }
     if (!isLast) {
       toDisk(() => renameSync(merged, this.#path));
-      this.#exists = true;
+      this.#written = { bytes: writer.size * BYTES, checksum: writer.checksum };
     }
     this.size = writer.size;
     this.smallestGap = writer.smallestGap;
