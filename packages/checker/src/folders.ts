@@ -1,5 +1,6 @@
-import { mkdirSync, statSync } from "node:fs";
+import { mkdirSync, rmSync, statSync } from "node:fs";
 import { dirname } from "node:path";
+import { errorText } from "@quorate/core/words";
 
 /**
  * Makes a folder, and those above it that are missing. Node's own option for this never returns where nothing can be made, as
@@ -14,6 +15,16 @@ export function makeFolder(folder: string, mode = 0o777): void {
   } catch (error) {
     // Another process may have made it in the meantime.
     if (!isFolder(folder)) throw error;
+  }
+}
+
+/** Removes what a search no longer needs. A failure must not cost its result. @returns a sentence if that fails, else null */
+export function removeFiles(path: string, recursive: boolean): string | null {
+  try {
+    rmSync(path, { recursive, force: true });
+    return null;
+  } catch (error) {
+    return `${path} is not needed any more, and can't be removed: ${errorText(error)}.`;
   }
 }
 

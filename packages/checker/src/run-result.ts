@@ -72,6 +72,8 @@ export interface RunResult extends Progress {
   readonly readsMessages?: true;
   /** Why the disk took no more states, if that ended the run. */
   readonly notStored?: string;
+  /** Sentences on files that failed after the search had ended. The verdict does not depend on them. */
+  readonly fileFaults?: readonly string[];
   readonly failure: {
     readonly error: Error;
     readonly trace: Trace;

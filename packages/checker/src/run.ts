@@ -94,15 +94,15 @@ export async function run(
     const call = { started: now, limits: own, onProgress: () => {}, signal };
     return (await search(variant, open(variant, limits.seed, false), call)).result;
   });
-  if (result.limit === null) first.forget();
-  return result;
+  const fault = result.limit === null ? first.forget() : null;
+  return fault === null ? result : { ...result, fileFaults: [...(result.fileFaults ?? []), fault] };
 }
 
 /** A search that has ended. */
 interface Searched {
   readonly result: RunResult;
-  /** Removes its checkpoint, unless that may still be of use. */
-  readonly forget: () => void;
+  /** Removes its checkpoint, unless that may still be of use. @returns a sentence if that fails, else null */
+  readonly forget: () => string | null;
 }
 
 /** The arguments of `run`, and when the search began. */
@@ -213,7 +213,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     // What is left of the memory is needed for the report.
     if (explorer.ending?.type === "limit" && explorer.ending.limit !== "memory") save(true);
     wasOnDisk = disk?.isInUse === true;
-    withDisk(() => disk?.end());
+    disk?.end();
     await shared?.end();
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;
@@ -236,10 +236,11 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),
     ...(checkpoints !== null && wasOnDisk ? { notSaved: "a search on the disk is not saved" } : {}),
     ...(found.limit === "disk" ? { notStored: disk?.failure ?? "" } : {}),
+    ...(disk !== null && disk.faults.length > 0 ? { fileFaults: disk.faults } : {}),
   };
   keepEngineWarm(subject.kind);
   // The process may only have been paused.
-  return { result, forget: () => (isLate ? undefined : checkpoints?.remove()) };
+  return { result, forget: () => (isLate ? null : (checkpoints?.remove() ?? null)) };
 }
 
 /** Judges the properties of runs. If that takes until after `end`, or Ctrl-C stops it, they are unknown. */

@@ -253,3 +253,13 @@ test("a continued search that fills the memory already goes on on the disk at on
   const continued = await run(countingCluster(), { checkpoint, disk: { folder, statesInMemory: 1 } });
   expect(continued).toMatchObject({ verdict: "holds", distinct, generated, depth });
 });
+
+test("a checkpoint that can't be removed does not cost the result", async () => {
+  const checkpoint = place();
+  const blocks = (): boolean => {
+    mkdirSync(checkpoint.file, { recursive: true });
+    return false;
+  };
+  const { verdict, fileFaults } = await run(countingCluster({ always: { blocks } }), { checkpoint });
+  expect([verdict, fileFaults]).toEqual(["violated", [expect.stringContaining("can't be removed")]]);
+});

@@ -3,14 +3,14 @@
  * most what it found in the last twentieth of its time.
  */
 
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { errorText } from "@quorate/core/words";
 import type { Explorer, SavedSearch } from "../engine/explorer.ts";
 import type { System } from "../engine/system.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { readArrays, writeArrays } from "./file.ts";
-import { makeFolder } from "../folders.ts";
+import { makeFolder, removeFiles } from "../folders.ts";
 
 /** The parts that must be the same when a search is continued, in words for a message. */
 export interface Identity {
@@ -90,9 +90,9 @@ export class Checkpoints {
     this.#saveMilliseconds = this.#savedAt - now;
   }
 
-  /** Removes the file, since the search has ended. */
-  remove(): void {
-    rmSync(this.#place.file, { force: true });
+  /** Removes the file, since the search has ended. @returns a sentence if that fails, else null */
+  remove(): string | null {
+    return removeFiles(this.#place.file, false);
   }
 
   #write(now: number): void {

@@ -224,6 +224,7 @@ async function runOne(
     disk: options.disk ?? null,
     mayUseDisk: options.disk === undefined && !isInOnePlace && limits.reduce === false && workers === 1,
   };
+  for (const fault of result.fileFaults ?? []) console.note(`quorate-check: warning: ${fault}`);
   for (const line of continuationLines(result, places)) console.report(line);
   if (options.json === true) {
     process.stdout.write(`${resultJson(name, model, parameters, result, outcome, traces, pictures)}\n`);

@@ -143,3 +143,18 @@ test("a run that ends with an error leaves no files either", async () => {
   expect(String(result instanceof Error ? result : (result as { failure: unknown }).failure)).not.toBe("null");
   expect(readdirSync(folder)).toEqual([]);
 });
+
+test("a violation is reported also if the files are gone before the last count", async () => {
+  const isSmall = ({ n }: { readonly n: number }): boolean => {
+    if (n < 9) return true;
+    for (const own of readdirSync(folder)) rmSync(join(folder, own), { recursive: true });
+    return false;
+  };
+  const counter = model(
+    { n: value<number>(0) },
+    { actions: (action) => ({ count: action(({ n }) => ({ n: n + 1 })) }), always: { isSmall } },
+  );
+  const { verdict, properties, fileFaults } = await run(counter, { disk: { folder, statesInMemory: 3 } });
+  expect([verdict, properties[0]?.trace?.length]).toEqual(["violated", 10]);
+  expect(fileFaults).toEqual([expect.stringContaining("The counts may be wrong, since the disk failed: ENOENT")]);
+});

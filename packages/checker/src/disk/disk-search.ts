@@ -4,11 +4,12 @@
  * Disk instead of Main Memory in the Murphi Verifier" (1998).
  */
 
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { Explorer } from "../engine/explorer.ts";
+import { removeFiles } from "../folders.ts";
 import { ChunkFiles } from "./chunk-files.ts";
-import { toDisk, WriteError } from "./disk-errors.ts";
+import { DiskError, toDisk, withDisk, WriteError } from "./disk-errors.ts";
 import { KnownStates } from "./known-states.ts";
 
 export interface DiskPlace {
@@ -19,6 +20,8 @@ export interface DiskPlace {
 }
 
 export class DiskSearch {
+  /** Sentences on failures that leave the verdict as it is. */
+  readonly faults: string[] = [];
   readonly #explorer: Explorer;
   readonly #place: DiskPlace;
   readonly #statesMax: number;
@@ -67,14 +70,22 @@ export class DiskSearch {
   /** Called when the search has ended. Its counts are final then, and its files are gone. */
   end(): void {
     if (this.#files === null) return;
-    this.#explorer.sift(true);
+    try {
+      withDisk(() => this.#explorer.sift(true));
+    } catch (error) {
+      const { ending } = this.#explorer;
+      // A counterexample does not need the files.
+      if (!(error instanceof DiskError) || ending === null || ending.type === "limit") throw error;
+      this.faults.push(`The counts may be wrong, since ${error.message}.`);
+    }
     this.close();
   }
 
   close(): void {
     if (this.#files === null) return;
     this.#failure = this.failure;
-    rmSync(this.#files.folder, { recursive: true, force: true });
+    const fault = removeFiles(this.#files.folder, true);
+    if (fault !== null) this.faults.push(fault);
     this.#files = null;
   }
 
