@@ -64,17 +64,20 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
       ...(result.verdict === "violated" && result.misfit !== undefined ? { misfit: result.misfit } : {}),
     };
     const draw = async (): Promise<Diagram> =>
-      diagramOf(trace, result.verdict === "violated" ? await claimIn(subject, origin, trace, how) : null);
-    const files = await savePicture(console, { steps: trace.length, title: origin.spec, draw }, options);
+      diagramOf(result.trace, result.verdict === "violated" ? await claimIn(subject, origin, result.trace, how) : null);
+    const files = await savePicture(console, { steps: result.trace.length, title: origin.spec, draw }, options);
     for (const line of pictureLines(files)) console.report(line);
   }
   const whose = `${origin.spec}${origin.mutant === undefined ? "" : ` with mutant ${origin.mutant}`}`;
+  const { length } = result.trace;
+  const place =
+    length < trace.length ? `after ${length} of the ${trace.length} saved states` : "at the end of this trace";
   switch (result.verdict) {
     case "violated":
       if (result.misfit !== undefined) console.report(`${misfitText(result.misfit)}\n`);
       console.report(
         console.colors.red(
-          `${origin.property} of ${whose} still breaks ${isAboutRuns(origin.kind) ? "in this run" : "at the end of this trace"}.`,
+          `${origin.property} of ${whose} still breaks ${isAboutRuns(origin.kind) ? "in this run" : place}.`,
         ),
       );
       return origin.kind === "deadlock" ? EXIT.deadlock : EXIT.safety;

@@ -99,3 +99,14 @@ test.each<readonly [string, Changes, Changes, string, number]>([
   expect(result).toEqual({ verdict: "diverged", reason, isClaimed: !reason.startsWith("there is no property") });
   expect(trace).toHaveLength(states);
 });
+
+test.each<readonly [string, object, number]>([
+  ["always", { always: { small: ({ n }: { n: number }) => n !== 1 } }, 2],
+  ["step", { step: { small: (before: { n: number }) => before.n !== 1 } }, 3],
+])("%s: a property that now breaks before the end of the trace still breaks", async (kind, properties, states) => {
+  const { trace } = await violationOf({ bound: 3 });
+  const { options, ...rest } = counter({});
+  const edited: Model = { ...rest, options: { ...options, ...properties } };
+  const result = replay(systemOf(edited), trace, { property: "small", kind });
+  expect(result).toEqual({ verdict: "violated", trace: trace.slice(0, states) });
+});

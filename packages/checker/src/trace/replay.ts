@@ -20,7 +20,7 @@ export type ReplayResult =
 
 type Claim = { readonly property: string; readonly kind: string };
 
-/** Follows `trace` through `system`, and checks whether `property` still breaks at its end. */
+/** Follows `trace` through `system`, and checks whether `property` still breaks. The trace of a violation ends where it first does. */
 export function replay(system: System, trace: Trace, property: Claim, inTime: InTime = (work) => work()): ReplayResult {
   if (!isClaimed(system, property)) {
     return { verdict: "diverged", trace: [], reason: `there is no property ${property.property}.`, isClaimed: false };
@@ -28,10 +28,8 @@ export function replay(system: System, trace: Trace, property: Claim, inTime: In
   const { states, reason } = inTime(() => followAll(system, trace, property));
   const followed = trace.slice(0, states.length).map(({ action, state }) => ({ action, state }));
   if (reason !== null) return { verdict: "diverged", trace: followed, reason, isClaimed: true };
-  if (property.kind === "refines") return inTime(() => refined(system, property.property, followed));
   const run = system.runs.find(({ name, kind }) => name === property.property && kind === property.kind);
-  if (run === undefined)
-    return { verdict: inTime(() => breaks(system, property)) ? "violated" : "holds", trace: followed };
+  if (run === undefined) return inTime(() => judgeEach(system, property, states, followed));
   const verdict = judgeInRun(system, run, states, inTime);
   if (verdict !== "unreached") return { verdict, trace: followed };
   return {
@@ -61,21 +59,31 @@ function followAll(
     if (!(isLast && CHECKED_BEYOND.has(kind)) && system.constraint?.test() === false) {
       return { states, reason: `the constraint now excludes state ${index + 1}.` };
     }
-    if (isLast && (kind === "step" || kind === "refines")) break;
     enter(system, found);
   }
   return { states, reason: null };
 }
 
-/** Whether the last step, or the initial state if there is no other, still breaks a refinement. */
-function refined(system: System, name: string, trace: Trace): ReplayResult {
-  const isInitial = trace.length === 1;
-  const broken = system.refines.find((refinement) => {
-    return refinement.name === name && !(isInitial ? refinement.isBeginning() : refinement.test());
-  });
-  return broken === undefined
-    ? { verdict: "holds", trace }
-    : { verdict: "violated", trace, misfit: broken.misfit(isInitial) };
+/** Judges each state or step, since an edit may make a property break before the end and hold there. */
+function judgeEach(system: System, claim: Claim, states: readonly Successor[], trace: Trace): ReplayResult {
+  const { property, kind } = claim;
+  for (const [index, state] of states.entries()) {
+    const isInitial = index === 0;
+    const isOfStep = !isInitial && (kind === "step" || kind === "refines");
+    enter(system, isOfStep ? (states[index - 1] as Successor) : state);
+    Object.assign(system.to, { words: state.words, at: 0, length: state.length });
+    if (kind === "refines") {
+      const broken = system.refines.find((refinement) => {
+        return refinement.name === property && !(isInitial ? refinement.isBeginning() : refinement.test());
+      });
+      if (broken === undefined) continue;
+      return { verdict: "violated", trace: trace.slice(0, index + 1), misfit: broken.misfit(isInitial) };
+    }
+    // The initial state is not a step.
+    if (kind === "step" && isInitial) continue;
+    if (breaks(system, claim)) return { verdict: "violated", trace: trace.slice(0, index + 1) };
+  }
+  return { verdict: "holds", trace };
 }
 
 /** Whether the system still has the property, by its name and kind. */

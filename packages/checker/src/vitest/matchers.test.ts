@@ -1,5 +1,6 @@
 import "@quorate/checker/vitest";
 import { model, spec, integer, value } from "@quorate/checker";
+import type { Model } from "../model/model.ts";
 import { afterEach, describe, expect, onTestFinished, test, TestRunner, vi } from "vitest";
 
 /** Counts up by one or two. */
@@ -161,4 +162,12 @@ test("a spec that never ends has no deadlock, although its quiescent property is
       ),
   });
   await expect(endless).toHold({ property: "deadlock" });
+});
+
+test("steps that a constraint excludes do not show that the bug is gone", async () => {
+  const subject = counter.build({ limit: 9 }) as Model;
+  const constrained = { ...subject, options: { ...subject.options, constraint: ({ n }: { n: number }) => n !== 2 } };
+  const steps = ["add {by: 2}", "add {by: 2}", "add {by: 2}", "add {by: 1}"];
+  const complaint = await complaintOf(expect(constrained).toSurvive({ property: "isEven", kind: "always", steps }));
+  expect(complaint).toContain("isEven does not hold.");
 });

@@ -2,7 +2,6 @@
 
 import { absenceText } from "../absent-property.ts";
 import type { Cluster } from "../cluster/cluster.ts";
-import type { System } from "../engine/system.ts";
 import { judge, reasonOf } from "../expectation.ts";
 import { EXIT } from "../exit.ts";
 import { setting } from "../catalog/settings.ts";
@@ -20,7 +19,6 @@ import { systemOf } from "../subject.ts";
 import { pathsAlong } from "../trace/follow.ts";
 import { isClaimed, replay } from "../trace/replay.ts";
 import { traceText } from "../trace/text.ts";
-import type { Trace } from "../trace/trace.ts";
 
 /** A spec, or the state space that its `build` returns. */
 export type Subject = Spec | Cluster | Model;
@@ -89,25 +87,18 @@ export async function toSurvive(received: unknown, counterexample: Counterexampl
   const system = systemOf(subject);
   if (!isClaimed(system, { property, kind })) throw new TypeError(absenceText(subject, property, kind));
   if (!isAboutRuns(kind)) {
-    const paths = pathsAlong(system, steps);
-    for (const path of paths) {
-      const trace = brokenPart(system, path, { property, kind });
-      if (trace === null) continue;
+    const replays = pathsAlong(system, steps).map((path) => replay(system, path, { property, kind }));
+    for (const { verdict, trace } of replays) {
+      if (verdict !== "violated") continue;
       const text = `${property} still breaks at the end of these steps:\n\n${traceText(trace)}`;
       return { pass: false, message: () => text };
     }
-    if (paths.length > 0) return { pass: true, message: () => `${property} holds after each of these steps.` };
+    // A constraint may exclude these steps, and leave others that lead to the bug.
+    const isFollowed = replays.length > 0 && replays.every(({ verdict }) => verdict === "holds");
+    if (isFollowed) return { pass: true, message: () => `${property} holds after each of these steps.` };
   }
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(steps.length + 1, kind) };
   return matched(resultOfOnly(await runSpec("the spec", withOnly(spec, property), values, limits), property));
-}
-
-/** The beginning of a trace up to the first place where it breaks a property; null if it does not. */
-function brokenPart(system: System, trace: Trace, property: Pick<Counterexample, "property" | "kind">): Trace | null {
-  const parts = trace.map((_, last) => trace.slice(0, last + 1));
-  // The initial state is not a step.
-  const judged = property.kind === "step" ? parts.slice(1) : parts;
-  return judged.find((part) => replay(system, part, property).verdict === "violated") ?? null;
 }
 
 function matched(result: RunResult): MatcherResult {
