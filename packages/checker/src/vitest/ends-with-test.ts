@@ -4,6 +4,7 @@ import { WatchedPromise } from "./watched-promise.ts";
 
 /** The part of a matcher's `this` that vitest sets inside a test. */
 interface InTest {
+  readonly isNot?: boolean;
   readonly task?: vitest.RunnerTestCase;
 }
 
@@ -13,11 +14,11 @@ interface InTest {
  */
 export function endsWithTest<Given extends readonly unknown[]>(
   name: string,
-  matcher: (...given: Given) => Promise<MatcherResult>,
+  matcher: (this: InTest, ...given: Given) => Promise<MatcherResult>,
 ): (this: InTest, ...given: Given) => Promise<MatcherResult> {
   return function inTest(this: InTest, ...given: Given): Promise<MatcherResult> {
     let hasEnded = false;
-    const result = matcher(...given).finally(() => {
+    const result = matcher.call(this, ...given).finally(() => {
       hasEnded = true;
     });
     const { task } = this;

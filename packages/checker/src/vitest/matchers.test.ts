@@ -171,3 +171,20 @@ test("steps that a constraint excludes do not show that the bug is gone", async 
   const complaint = await complaintOf(expect(constrained).toSurvive({ property: "isEven", kind: "always", steps }));
   expect(complaint).toContain("isEven does not hold.");
 });
+
+test("a search without a verdict fails, also where a violation is expected", async () => {
+  expect(await complaintOf(expect(counter).not.toHold({ statesMax: 3 }))).toContain("The search was stopped");
+  const subject = stairs(false);
+  const throwing = { ...subject, options: { ...subject.options, always: { isFine: () => JSON.parse("{") === 1 } } };
+  expect(await complaintOf(expect(throwing).not.toHold())).toContain("isFine threw");
+  const found = { property: "isFine", kind: "always", steps: ["gone"] } as const;
+  expect(await complaintOf(expect(throwing).not.toSurvive(found))).toContain("isFine threw");
+});
+
+test("a depth that leaves nothing checked does not pass", async () => {
+  expect(await complaintOf(expect(counter).toHold({ depthMax: 0 }))).toBe("depthMax should be a number from 1 on");
+  const subject = stairs(false);
+  const unreached = { ...subject, options: { ...subject.options, sometimes: { never: () => false } } };
+  const complaint = await complaintOf(expect(unreached).toHold({ property: "never", depthMax: 2 }));
+  expect(complaint).toContain("The search was stopped (max-depth).");
+});

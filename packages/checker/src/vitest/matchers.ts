@@ -8,6 +8,7 @@ import { setting } from "../catalog/settings.ts";
 import { resultOfOnly, withOnly } from "../gate/jobs.ts";
 import type { Model } from "../model/model.ts";
 import { anything, fields, list, text } from "../options.ts";
+import type { Check } from "../options.ts";
 import { isAboutRuns, levelsTo } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import { collected } from "../report/console.ts";
@@ -39,16 +40,24 @@ export interface Counterexample {
   readonly steps: readonly string[];
 }
 
+/** A search to the depth 0 would pass. */
+const depth: Check = (value, place) => {
+  if (typeof value !== "number" || !(value >= 1)) throw new TypeError(`${place} should be a number from 1 on`);
+};
+
 /** A misspelt option would be ignored, and a test might claim less than it says. */
 const checkHoldOptions = fields<HoldOptions>({
   parameters: anything,
   property: text,
   statesMax: anything,
-  depthMax: anything,
+  depthMax: depth,
   millisecondsMax: anything,
   reduce: anything,
 });
 const checkCounterexample = fields<Counterexample>({ parameters: anything, property: text, kind: text, steps: list });
+
+/** The part of a matcher's `this` that tells of `.not`. A program that calls a matcher itself has none. */
+type Assertion = { readonly isNot?: boolean } | void;
 
 export interface MatcherResult {
   readonly pass: boolean;
@@ -59,7 +68,7 @@ export interface MatcherResult {
  * Whether all properties hold in all states. A search that a limit ends does not show that, except `depthMax`, which says how
  * far to look.
  */
-export async function toHold(received: unknown, options: HoldOptions = {}): Promise<MatcherResult> {
+export async function toHold(this: Assertion, received: unknown, options: HoldOptions = {}): Promise<MatcherResult> {
   checkHoldOptions(options, "toHold(...)");
   const { parameters = {}, property, ...limits } = options;
   const { spec, values } = subjectOf(received, parameters);
@@ -72,14 +81,20 @@ export async function toHold(received: unknown, options: HoldOptions = {}): Prom
   if (ofRuns !== undefined) {
     throw new TypeError(`${ofRuns.name} is about whole runs, so it needs all states: leave out depthMax.`);
   }
-  return matched(result);
+  const isWitnessMissing = result.properties.some(({ kind, verdict }) => kind === "sometimes" && verdict === "unknown");
+  // Otherwise a test of one `sometimes` property would pass without a witness.
+  return matched(result, this, property === undefined || !isWitnessMissing);
 }
 
 /**
  * Whether the bug of a counterexample is gone: its property holds after each of these steps; or, if the code no longer allows them,
  * in all states that are as near.
  */
-export async function toSurvive(received: unknown, counterexample: Counterexample): Promise<MatcherResult> {
+export async function toSurvive(
+  this: Assertion,
+  received: unknown,
+  counterexample: Counterexample,
+): Promise<MatcherResult> {
   checkCounterexample(counterexample, "toSurvive(...)");
   const { parameters = {}, property, kind, steps } = counterexample;
   const { spec, values } = subjectOf(received, parameters);
@@ -98,18 +113,24 @@ export async function toSurvive(received: unknown, counterexample: Counterexampl
     if (isFollowed) return { pass: true, message: () => `${property} holds after each of these steps.` };
   }
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(steps.length + 1, kind) };
-  return matched(resultOfOnly(await runSpec("the spec", withOnly(spec, property), values, limits), property));
+  return matched(resultOfOnly(await runSpec("the spec", withOnly(spec, property), values, limits), property), this);
 }
 
-function matched(result: RunResult): MatcherResult {
+/** @param mayEndAtDepth whether a search to `depthMax` is enough */
+function matched(result: RunResult, assertion: Assertion, mayEndAtDepth = true): MatcherResult {
   const outcome = judge(result, null);
-  const isDeepEnough = result.limit === "max-depth";
+  const isDeepEnough = mayEndAtDepth && result.limit === "max-depth";
   if (outcome.exitCode === EXIT.ok || isDeepEnough) {
     const states = `${result.distinct} states`;
     return { pass: true, message: () => `All properties hold in ${states}, and one of them should not.` };
   }
   const lines = collected((console) => reportTrace(console, result));
-  return { pass: false, message: () => [reasonOf(result, outcome), ...lines].join("\n") };
+  // A search without a verdict fails the test, also after `.not`.
+  const hasVerdict = outcome.exitCode !== EXIT.evaluation && outcome.exitCode !== EXIT.incomplete;
+  return {
+    pass: !hasVerdict && assertion?.isNot === true,
+    message: () => [reasonOf(result, outcome), ...lines].join("\n"),
+  };
 }
 
 /** @throws UserError if the parameters don't fit */
