@@ -2,7 +2,7 @@
 
 import { findRoot } from "../catalog/catalog.ts";
 import { findComparisons } from "../catalog/comparisons.ts";
-import { play } from "../comparison/play.ts";
+import { playInTime } from "../comparison/play.ts";
 import { SCENARIOS } from "../comparison/scenarios.ts";
 import { introduction, scenarioText } from "../comparison/text.ts";
 import { didYouMean } from "@quorate/core/words";
@@ -26,7 +26,7 @@ export async function compareCommand(words: readonly string[], options: CompareO
     throw new UserError(EXIT.usage, `There is no protocol ${unknown} to compare.${near}`);
   }
   const chosen = words.length === 0 ? all : all.filter(({ protocol }) => words.includes(protocol));
-  const results = SCENARIOS.map((scenario) => ({ scenario, outcomes: chosen.map((of) => play(of, scenario)) }));
+  const results = SCENARIOS.map((scenario) => ({ scenario, outcomes: chosen.map((of) => playInTime(of, scenario)) }));
   if (options.json === true) {
     for (const { scenario, outcomes } of results) {
       const { name, about } = scenario;

@@ -1,5 +1,8 @@
 /** Plays a scenario with one protocol, and measures it. */
 
+import { errorText } from "@quorate/core/words";
+import { CALL_MILLISECONDS_MAX, latenessOf } from "../call-timeout.ts";
+import { EXIT, UserError } from "../exit.ts";
 import type { Comparison } from "./comparison-spec.ts";
 import { NODES, TIMEOUTS } from "./scenarios.ts";
 import type { Scenario } from "./scenarios.ts";
@@ -25,6 +28,21 @@ const TIME_MAX = 1000;
 const RETRY = 100;
 /** In a rivalry all nodes wait this long before they try to lead for the first time. */
 const SAME_TIMEOUT = 40;
+
+/** As `play`, for a protocol that may be faulty. @throws UserError if it throws, delivers nothing, or does not come to an end */
+export function playInTime(of: Comparison, scenario: Scenario, milliseconds: number = CALL_MILLISECONDS_MAX): Outcome {
+  const outcomes: Outcome[] = [];
+  const blame = (): string =>
+    `it has not ended after ${milliseconds / 1000} s: a function does not return, or messages never end`;
+  let fault: string | null;
+  try {
+    fault = latenessOf(milliseconds, () => outcomes.push(play(of, scenario)), blame);
+  } catch (error) {
+    fault = errorText(error);
+  }
+  if (fault === null) return outcomes[0] as Outcome;
+  throw new UserError(EXIT.evaluation, `${of.protocol} can't play the scenario "${scenario.name}": ${fault}`);
+}
 
 /** @throws Error if the cluster does not even deliver a command at the beginning */
 export function play(of: Comparison, scenario: Scenario): Outcome {

@@ -269,6 +269,11 @@ export class TimedCluster<S extends Signature> implements ComparedCluster {
         return timeout;
       case "pause":
         return timeout - PAUSE_SHORTER;
+      default:
+        // Without a length, time would never pass again.
+        throw new RangeError(
+          `It sets the timer ${timer}, for which timers has neither "heartbeat", "timeout" nor "pause".`,
+        );
     }
   }
 
