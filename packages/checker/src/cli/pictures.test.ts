@@ -2,6 +2,9 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
+import { openConsole } from "../report/console.ts";
+import { countingCluster } from "../testing/counting.ts";
+import { savePictures } from "./pictures.ts";
 import { EXIT } from "../exit.ts";
 
 const workplace = new Workplace();
@@ -59,4 +62,15 @@ test.concurrent("a saved trace becomes a picture when it is replayed", async () 
   expect(stdout).toContain("The picture for Mermaid: c/again.mmd\n");
   expect(workplace.read("c/again.mmd")).toContain("Property isSmall does not hold in state 3.");
   expect(existsSync(join(workplace.folder, "c/again.html"))).toBe(false);
+});
+
+test("a page beside the trace that can't be read is kept, with a warning", async () => {
+  workplace.write("d/small.json", "");
+  workplace.write("d/small.html/notes", "");
+  const notes: string[] = [];
+  const console = { ...openConsole(false), note: (line: string) => void notes.push(line) };
+  const properties = [{ name: "small", kind: "always", verdict: "violated", trace: [] }] as const;
+  const traces = new Map([["always small", join(workplace.folder, "d/small.json")]]);
+  await savePictures(console, { properties }, traces, { title: "", subject: countingCluster, options: {} });
+  expect(notes).toEqual([expect.stringContaining("small.html is another file, and is kept.")]);
 });

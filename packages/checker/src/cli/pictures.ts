@@ -115,11 +115,16 @@ function pageBeside(console: Console, trace: string | undefined): string | null 
 /** Whether a page was saved by this command, so that it may be replaced. */
 function isOurs(page: string): boolean {
   const start = Buffer.alloc(200);
-  const opened = openSync(page, "r");
   try {
-    readSync(opened, start);
-  } finally {
-    closeSync(opened);
+    const opened = openSync(page, "r");
+    try {
+      readSync(opened, start);
+    } finally {
+      closeSync(opened);
+    }
+  } catch {
+    // It is a folder, or another user's file.
+    return false;
   }
   return start.includes(GENERATOR);
 }
