@@ -30,7 +30,7 @@ export function emitTest(
   const path = relative(dirname(resolve(test)), specFile)
     .split(sep)
     .join("/");
-  const fault = write(test, [testText(origin, trace, path.startsWith(".") ? path : `./${path}`)]);
+  const fault = write(test, [testText(origin, trace, path.startsWith("../") ? path : `./${path}`)]);
   if (fault !== null) throw new UserError(EXIT.system, `The test can't be written: ${fault}.`);
   const isFound = /\.(test|spec)\.[cm]?[jt]sx?$/.test(test);
   const how = isFound
