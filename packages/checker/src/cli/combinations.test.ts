@@ -10,6 +10,7 @@ test.each<[RunOptions, string]>([
   [{ reduce: true, workers: 2 }, "--reduce works with one worker only, and without --checkpoint and --disk."],
   [{ symmetry: true, checkpoint: "file" }, "--symmetry works with one worker only, and without"],
   [{ disk: import.meta.filename }, "There is no folder "],
+  [{ disk: `${import.meta.filename}/below` }, "There is no folder "],
   [{ disk: "missing" }, "There is no folder missing for --disk."],
 ])("%j is refused", (options, message) => {
   expect(() => rejectCombinations(options, 1)).toThrow(message);

@@ -1,6 +1,6 @@
 /** Options of `run` that exclude each other, or that a model has no use for. */
 
-import { mkdtempSync, rmdirSync, statSync } from "node:fs";
+import { existsSync, mkdtempSync, rmdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { errorText } from "@quorate/core/words";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -31,7 +31,7 @@ export function rejectCombinations(options: RunOptions, models: number): void {
   if (options.symmetry === true && (workers > 1 || checkpoint !== undefined || disk !== undefined)) {
     reject("--symmetry works with one worker only, and without --checkpoint and --disk.");
   }
-  if (disk !== undefined && statSync(disk, { throwIfNoEntry: false })?.isDirectory() !== true)
+  if (disk !== undefined && !(existsSync(disk) && statSync(disk).isDirectory()))
     reject(`There is no folder ${disk} for --disk.`);
   if (disk !== undefined) tryToWriteTo(disk);
 }
