@@ -82,3 +82,7 @@ test.each<readonly [string, unknown]>([
 ])("%s can't be replayed", (_, json) => {
   expect(() => fromItf(json)).toThrow(/"path":|Invalid input/);
 });
+
+test.each([2.5, 2 ** 60])("a trace with the number %d, which no state can have, is refused", (n) => {
+  expect(() => fromItf(toItf([{ action: null, state: { log: [n] } }], origin))).toThrow("is not a safe integer");
+});

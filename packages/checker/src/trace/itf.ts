@@ -76,7 +76,7 @@ export function* itfPieces(trace: Trace, origin: TraceOrigin, loop?: number): Ge
   yield ` ]${loop === undefined ? "" : `,\n "loop": ${loop}`}\n}\n`;
 }
 
-/** Reads a trace in the format. @throws z.ZodError if `toItf` did not write it */
+/** Reads a trace in the format. @throws z.ZodError or RangeError if `toItf` did not write it */
 export function fromItf(json: unknown): {
   readonly origin: TraceOrigin;
   readonly trace: Trace;
@@ -101,6 +101,7 @@ function toValue(value: Plain): unknown {
 }
 
 function fromValue(value: unknown): Plain {
+  if (typeof value === "number" && !Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`);
   if (typeof value !== "object" || value === null) return value as Plain;
   if (Array.isArray(value)) return value.map(fromValue);
   const special = (value as { readonly "#unserializable"?: unknown })["#unserializable"];
