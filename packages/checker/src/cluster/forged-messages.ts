@@ -44,8 +44,12 @@ const TURN_MILLISECONDS = 200;
  *
  * @throws TypeError if there are too many, or if a function does not return
  */
-export function forgedMessages(cluster: Cluster, watchdog: Watchdog = watchdogFor()): readonly Envelope<Signature>[] {
-  const turns = forgedInTurns(cluster, watchdog);
+export function forgedMessages(
+  cluster: Cluster,
+  watchdog: Watchdog = watchdogFor(),
+  expandedMax: number = EXPANDED_MAX,
+): readonly Envelope<Signature>[] {
+  const turns = forgedInTurns(cluster, watchdog, expandedMax);
   for (;;) {
     const { done, value } = turns.next();
     if (done === true) return value;
@@ -56,6 +60,7 @@ export function forgedMessages(cluster: Cluster, watchdog: Watchdog = watchdogFo
 export function* forgedInTurns(
   { options, forged }: Cluster,
   watchdog: Watchdog = watchdogFor(),
+  expandedMax: number = EXPANDED_MAX,
 ): Generator<void, readonly Envelope<Signature>[]> {
   if (forged !== undefined) return forged;
   const liars = liarsOf(options);
@@ -63,7 +68,7 @@ export function* forgedInTurns(
   const { byzantine = [] } = options.faults ?? {};
   const nodes = Object.keys(options.nodes).map(nodeId);
   const sent: (readonly Message[])[] = [];
-  for (const variant of variantsOf(options)) sent.push(yield* messagesWithoutFaults(variant, watchdog));
+  for (const variant of variantsOf(options)) sent.push(yield* messagesWithoutFaults(variant, watchdog, expandedMax));
   const messages = recombined(sent.flat());
   const isCut = (from: NodeId, to: NodeId): boolean =>
     options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) === true;
@@ -97,6 +102,7 @@ function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] 
 function* messagesWithoutFaults(
   { network, ...options }: Cluster["options"],
   watchdog: Watchdog,
+  expandedMax: number,
 ): Generator<void, readonly Message[]> {
   const { nodes, clients = {}, observers = {}, timeouts = "unlimited", synchrony, constraint } = options;
   const { persistence = "synchronous" } = options;
@@ -119,7 +125,7 @@ function* messagesWithoutFaults(
     },
     new Hasher(0),
   );
-  const turns = new Turns(expansions(system), TURN_MILLISECONDS);
+  const turns = new Turns(expansions(system, expandedMax), TURN_MILLISECONDS);
   while (!turns.isDone) {
     const late = watchdog(() => turns.take());
     if (late !== null) throw new TypeError(late);
@@ -130,7 +136,7 @@ function* messagesWithoutFaults(
 }
 
 /** Expands states, one in each step. Those with something new in them, such as a message, are first: few lead to nearly all messages. */
-function* expansions(system: ClusterSystem): Generator<void, void> {
+function* expansions(system: ClusterSystem, expandedMax: number): Generator<void, void> {
   const seen = new SeenParts(system);
   const news: Successor[] = [];
   const others: Successor[] = [];
@@ -141,7 +147,7 @@ function* expansions(system: ClusterSystem): Generator<void, void> {
   };
   for (const state of successorsIfAny(system, null)) look(state);
   const found = new Set<string>();
-  for (let [fresh, old] = [0, 0]; found.size < EXPANDED_MAX && words < WORDS_MAX;) {
+  for (let [fresh, old] = [0, 0]; found.size < expandedMax && words < WORDS_MAX;) {
     const state = fresh < news.length ? news[fresh++] : others[old++];
     if (state === undefined) break;
     const name = `${state.lo} ${state.hi}`;

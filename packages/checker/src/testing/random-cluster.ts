@@ -16,6 +16,7 @@ import type {
   Persistence,
 } from "../cluster/cluster.ts";
 import { cluster } from "../cluster/cluster.ts";
+import { forgedMessages } from "../cluster/forged-messages.ts";
 import type { Refinement } from "../refinement/refinement.ts";
 import { protocolTable, tableProtocol } from "./random-protocol.ts";
 import type { ProtocolTable, TableSignature } from "./random-protocol.ts";
@@ -227,6 +228,14 @@ function clusterOf(table: ClusterTable, network: Network, isSymmetric: boolean):
   });
 }
 
+/** Random protocols have few messages, and nearly all send each of them within so many states. */
+const EXPANDED_MAX = 100;
+
+/** Finds the messages that may be forged once. Otherwise each search of a test does, and that takes longer than the search. */
+function withForged(subject: Cluster): Cluster {
+  return { ...subject, forged: forgedMessages(subject, undefined, EXPANDED_MAX) };
+}
+
 const claim = (min: number, max: number): fc.Arbitrary<Claim> =>
   fc.record({
     reading: fc.constantFrom<Reading[]>(...(Object.keys(readings) as Reading[])),
@@ -297,5 +306,5 @@ export function randomCluster(
       disks: fc.option(fc.record({ node: fc.nat(2), contents: fc.constantFrom([0, 1], [1], [2, 0]) }), { freq: 2 }),
       isCut: fc.oneof({ weight: 3, arbitrary: fc.constant(false) }, { weight: 1, arbitrary: fc.constant(true) }),
     })
-    .map((table: ClusterTable) => ({ table, subject: () => clusterOf(table, network, isSymmetric) }));
+    .map((table: ClusterTable) => ({ table, subject: () => withForged(clusterOf(table, network, isSymmetric)) }));
 }
