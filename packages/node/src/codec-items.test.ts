@@ -121,6 +121,14 @@ test.each<[string, Buffer]>([
   ["an item that is not a list", encode([[], 1])],
   ["a missing end", encode([["abc"]]).subarray(0, -1)],
   ["a missing item", encode([[], []]).subarray(0, -1)],
+  [
+    "a list that is nested without end",
+    Buffer.concat([Buffer.of(TAG.array, 2), Buffer.alloc(100_000, Buffer.of(TAG.array, 1))]),
+  ],
+  [
+    "a name that is nested without end",
+    Buffer.concat([Buffer.of(TAG.array, 2, TAG.array, 1), Buffer.alloc(150_000, Buffer.of(TAG.record, 1, 0))]),
+  ],
   ["more bytes", Buffer.concat([encode([[]]), Buffer.alloc(1)])],
 ])("%s is an error", (_, bytes) => {
   expect(() => itemsOf(bytes, 0)).toThrow(CodecError);

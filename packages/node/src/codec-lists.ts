@@ -1,6 +1,6 @@
 /** Finds where the items of an encoded list begin, without decoding them. What is in the items is not checked. */
 
-import { CodecError, SHORT_STRING, SMALL_INTEGER, TAG } from "./codec-format.ts";
+import { CodecError, DEPTH_MAX, SHORT_STRING, SMALL_INTEGER, TAG } from "./codec-format.ts";
 import { decode } from "./codec-reader.ts";
 
 const NOTHING = Buffer.alloc(0);
@@ -21,21 +21,21 @@ export function listAt(given: Buffer, from: number): { readonly count: number; r
 /**
  * The position after the value at `from`. The names of fields that are new in it are added to `found`.
  *
- * @throws CodecError if the bytes end before a tag or a length of the value
+ * @throws CodecError if the bytes end before a tag or a length of the value, or if it is nested too deep
  */
 export function endOf(given: Buffer, from: number, found: string[]): number {
   bytes = given;
   at = from;
   names = found;
   try {
-    skip();
+    skip(0);
     return at;
   } finally {
     bytes = NOTHING;
   }
 }
 
-function skip(): void {
+function skip(depth: number): void {
   const tag = byte();
   if (tag >= SHORT_STRING) {
     pass(tag - SHORT_STRING);
@@ -55,12 +55,12 @@ function skip(): void {
       pass(2 * length());
       return;
     case TAG.array:
-      for (let left = length(); left > 0; left--) skip();
+      for (let left = count(depth); left > 0; left--) skip(depth + 1);
       return;
     case TAG.record:
-      for (let left = length(); left > 0; left--) {
-        if (length() === 0) names.push(text());
-        skip();
+      for (let left = count(depth); left > 0; left--) {
+        if (length() === 0) names.push(text(depth + 1));
+        skip(depth + 1);
       }
       return;
     default:
@@ -69,14 +69,20 @@ function skip(): void {
   }
 }
 
-function pass(count: number): void {
-  at += count;
+/** The number of parts of a list or a record. */
+function count(depth: number): number {
+  if (depth === DEPTH_MAX) throw new CodecError(`Values are nested more than ${DEPTH_MAX} deep.`);
+  return length();
+}
+
+function pass(skipped: number): void {
+  at += skipped;
 }
 
 /** The name of a field, which may be any string. */
-function text(): string {
+function text(depth: number): string {
   const start = at;
-  skip();
+  skip(depth);
   const name = decode(bytes, start, at);
   if (typeof name !== "string") throw new CodecError("A name is not a string.");
   return name;

@@ -211,7 +211,7 @@ function readRecord(depth: number): Plain {
   const id = (records += 1);
   const record: { [field: string]: Plain } = {};
   for (let i = 0; i < length; i++) {
-    const name = readName(id);
+    const name = readName(id, record, depth + 1);
     const value = readValue(depth + 1);
     if (name === "__proto__") {
       // An assignment would set the record's prototype.
@@ -230,21 +230,22 @@ function readCount(depth: number): number {
   return count;
 }
 
-function readName(record: number): string {
+function readName(id: number, record: object, depth: number): string {
   const number = readLength();
-  if (number === 0) return readNewName(record);
+  if (number === 0) return readNewName(id, depth);
   const name = names[number - 1];
   if (name === undefined) throw fault(`there is no name ${number}`);
-  if (name.seenIn === record) throw fault(`a record has the field ${name.text} twice`);
-  name.seenIn = record;
+  // Records inside this one have higher numbers, and may have had the name since.
+  if (name.seenIn >= id && Object.hasOwn(record, name.text)) throw fault(`a record has the field ${name.text} twice`);
+  name.seenIn = id;
   return name.text;
 }
 
-function readNewName(record: number): string {
-  const text = readValue(0);
+function readNewName(id: number, depth: number): string {
+  const text = readValue(depth);
   if (typeof text !== "string") throw fault("a name is not a string");
   const name = newName(text);
-  name.seenIn = record;
+  name.seenIn = id;
   names.push(name);
   return name.text;
 }

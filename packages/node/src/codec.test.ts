@@ -153,8 +153,10 @@ test.each([
   ["the negative of 2^53", [4, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x0f]],
   ["a field twice", [9, 2, 0, 0x81, 0x61, 0, 1, 0]],
   ["a field twice, named twice", [9, 2, 0, 0x81, 0x61, 0, 0, 0x81, 0x61, 0]],
+  ["a field twice, around a record that has it too", [9, 2, 0, 0x81, 0x61, 9, 1, 1, 0, 1, 0]],
   ["a name that was not given", [9, 1, 1, 0]],
   ["a name that is not a string", [9, 1, 0, 0x40, 0]],
+  ["a name that is a record, whose name is one, and so on", Array.from({ length: 50_000 }, () => [9, 1, 0]).flat()],
 ])("%s is not read", (_, bytes) => {
   expect(() => decode(Uint8Array.from(bytes))).toThrow(CodecError);
 });

@@ -7,6 +7,7 @@ import { crc32 } from "node:zlib";
 import type { Plain } from "@quorate/core";
 import fc from "fast-check";
 import { afterEach, expect, test } from "vitest";
+import { TAG } from "../codec-format.ts";
 import { encode } from "../codec.ts";
 import { SOON_MS, acquaint, closeAll, isConnected, openMember, until, warnings } from "./fixture.ts";
 import type { Member } from "./fixture.ts";
@@ -146,7 +147,7 @@ test("a frame with a changed bit is refused", () => {
 test.each<[string, Plain, Buffer, string]>([
   ["of no such type", MEMBER, Buffer.from([0, 0, 0, 1, 0xd2, 0x02, 0xef, 0x8d, 0]), "there is no frame of the type 0"],
   ["that is a second hello", MEMBER, frameOf("hello", MEMBER), "came from the wrong side"],
-  ["that is nested without end", MEMBER, deep(), "nested more than"],
+  ["that is nested without end", MEMBER, deep("message", [TAG.array, 1], 1_000_000), "nested more than"],
   ["that is a question without a number", MEMBER, frameOf("ask", "?"), "has invalid content"],
   ["that is a message of a stranger", STRANGER, frameOf("message", 1), "a sender that is not a member"],
   [
@@ -164,13 +165,9 @@ test.each<[string, Plain, Buffer, string]>([
   await expectWell(a, c);
 });
 
-/** A valid frame with a million nested arrays, which no encoder here would write. */
-function deep(): Buffer {
-  const levels = Buffer.alloc(2_000_000, Buffer.from([8, 1]));
-  const whole = frameOf("message", levels);
-  // The body of this message is a byte string; its tag and length are left out below.
-  const tagAndLength = whole.length - HEAD_BYTES - levels.length;
-  return withBody(whole.subarray(HEAD_BYTES + tagAndLength), frameOf("message", null)[HEAD_BYTES - 1] ?? 0);
+/** A valid frame whose body repeats the beginning of a value, which no encoder here would write. */
+function deep(type: "hello" | "message", level: readonly number[], levels: number): Buffer {
+  return withBody(Buffer.alloc(levels * level.length, Buffer.from(level)), frameOf(type, null)[HEAD_BYTES - 1] ?? 0);
 }
 
 function withBody(nested: Buffer, typeByte: number): Buffer {
@@ -186,6 +183,11 @@ test.each<[string, Buffer, string]>([
   ["speaks another version", Buffer.concat([PREFACE.subarray(0, 7), Buffer.from([9])]), "version mismatch"],
   ["has no hello", Buffer.concat([PREFACE, frameOf("message", 1)]), "instead of hello"],
   ["has a strange hello", Buffer.concat([PREFACE, frameOf("hello", { type: "king" })]), "has invalid content"],
+  [
+    "has records as names of fields",
+    Buffer.concat([PREFACE, deep("hello", [TAG.record, 1, 0], 20_000)]),
+    "nested more than",
+  ],
 ])("a connection that %s is refused", async (_, words, text) => {
   const [a, c] = await openTwo();
   const socket = knock(a);
