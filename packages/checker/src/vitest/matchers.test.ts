@@ -188,3 +188,9 @@ test("a depth that leaves nothing checked does not pass", async () => {
   const complaint = await complaintOf(expect(unreached).toHold({ property: "never", depthMax: 2 }));
   expect(complaint).toContain("The search was stopped (max-depth).");
 });
+
+test("a program can call the matchers as methods", async () => {
+  const matchers = await import("@quorate/checker/vitest");
+  expect((await matchers.toHold(counter)).pass).toBe(false);
+  expect((await matchers.toSurvive(counter, { property: "isEven", kind: "always", steps: [] })).pass).toBe(true);
+});

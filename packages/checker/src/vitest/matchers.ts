@@ -56,8 +56,10 @@ const checkHoldOptions = fields<HoldOptions>({
 });
 const checkCounterexample = fields<Counterexample>({ parameters: anything, property: text, kind: text, steps: list });
 
-/** The part of a matcher's `this` that tells of `.not`. A program that calls a matcher itself has none. */
-type Assertion = { readonly isNot?: boolean } | void;
+/** Whether a matcher's `this` tells of `.not`. If a program calls a matcher itself, `this` may be anything. */
+function isNegated(assertion: unknown): boolean {
+  return typeof assertion === "object" && assertion !== null && "isNot" in assertion && assertion.isNot === true;
+}
 
 export interface MatcherResult {
   readonly pass: boolean;
@@ -68,7 +70,7 @@ export interface MatcherResult {
  * Whether all properties hold in all states. A search that a limit ends does not show that, except `depthMax`, which says how
  * far to look.
  */
-export async function toHold(this: Assertion, received: unknown, options: HoldOptions = {}): Promise<MatcherResult> {
+export async function toHold(this: unknown, received: unknown, options: HoldOptions = {}): Promise<MatcherResult> {
   checkHoldOptions(options, "toHold(...)");
   const { parameters = {}, property, ...limits } = options;
   const { spec, values } = subjectOf(received, parameters);
@@ -91,7 +93,7 @@ export async function toHold(this: Assertion, received: unknown, options: HoldOp
  * in all states that are as near.
  */
 export async function toSurvive(
-  this: Assertion,
+  this: unknown,
   received: unknown,
   counterexample: Counterexample,
 ): Promise<MatcherResult> {
@@ -117,7 +119,7 @@ export async function toSurvive(
 }
 
 /** @param mayEndAtDepth whether a search to `depthMax` is enough */
-function matched(result: RunResult, assertion: Assertion, mayEndAtDepth = true): MatcherResult {
+function matched(result: RunResult, assertion: unknown, mayEndAtDepth = true): MatcherResult {
   const outcome = judge(result, null);
   const isDeepEnough = mayEndAtDepth && result.limit === "max-depth";
   if (outcome.exitCode === EXIT.ok || isDeepEnough) {
@@ -128,7 +130,7 @@ function matched(result: RunResult, assertion: Assertion, mayEndAtDepth = true):
   // A search without a verdict fails the test, also after `.not`.
   const hasVerdict = outcome.exitCode !== EXIT.evaluation && outcome.exitCode !== EXIT.incomplete;
   return {
-    pass: !hasVerdict && assertion?.isNot === true,
+    pass: !hasVerdict && isNegated(assertion),
     message: () => [reasonOf(result, outcome), ...lines].join("\n"),
   };
 }
