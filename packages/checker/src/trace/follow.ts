@@ -14,8 +14,14 @@ interface Path {
 /**
  * All paths from an initial state on which the actions have these texts; empty if there is none. Several actions may have the
  * same text and lead to different states.
+ *
+ * @param onJoined gets the beginning of each path that is left out, since another one has reached the same two states
  */
-export function pathsAlong(system: System, texts: readonly string[]): readonly Trace[] {
+export function pathsAlong(
+  system: System,
+  texts: readonly string[],
+  onJoined: (beginning: Trace) => void = () => {},
+): readonly Trace[] {
   let paths: readonly Path[] = successorsOf(system, true).map((end) => pathTo(system, end, null, []));
   for (const text of texts) {
     const next = new Map<string, Path>();
@@ -26,7 +32,11 @@ export function pathsAlong(system: System, texts: readonly string[]): readonly T
         if (actionText(action) !== text) continue;
         const path = pathTo(system, successor, action, steps);
         // Some properties are about the last step.
-        next.set(encode(path.steps.slice(-2).map(({ state }) => state)), path);
+        const key = encode(path.steps.slice(-2).map(({ state }) => state));
+        const other = next.get(key);
+        // Two ways of one action that lead to the same state are the same path.
+        if (other !== undefined && other.steps.at(-2) !== steps.at(-1)) onJoined(other.steps);
+        next.set(key, path);
       }
     }
     paths = [...next.values()];

@@ -194,3 +194,15 @@ test("a program can call the matchers as methods", async () => {
   expect((await matchers.toHold(counter)).pass).toBe(false);
   expect((await matchers.toSurvive(counter, { property: "isEven", kind: "always", steps: [] })).pass).toBe(true);
 });
+
+test.each([1, 2])("the way through %d is judged, although it joins another one with the same steps", async (bad) => {
+  const joining = model(
+    { n: value<number>(0) },
+    {
+      actions: (action) => ({ go: action(({ n }) => (n === 0 ? [{ n: 1 }, { n: 2 }] : { n: n < 3 ? 3 : 4 })) }),
+      always: { isFine: ({ n }) => n !== bad },
+    },
+  );
+  const found = { property: "isFine", kind: "always", steps: ["go", "go", "go"] } as const;
+  expect(await complaintOf(expect(joining).toSurvive(found))).toContain("isFine still breaks");
+});

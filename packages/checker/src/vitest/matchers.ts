@@ -19,7 +19,9 @@ import type { ParameterValues, Spec } from "../spec.ts";
 import { systemOf } from "../subject.ts";
 import { pathsAlong } from "../trace/follow.ts";
 import { isClaimed, replay } from "../trace/replay.ts";
+import type { ReplayResult } from "../trace/replay.ts";
 import { traceText } from "../trace/text.ts";
+import type { Trace } from "../trace/trace.ts";
 
 /** A spec, or the state space that its `build` returns. */
 export type Subject = Spec | Cluster | Model;
@@ -104,8 +106,10 @@ export async function toSurvive(
   const system = systemOf(subject);
   if (!isClaimed(system, { property, kind })) throw new TypeError(absenceText(subject, property, kind));
   if (!isAboutRuns(kind)) {
-    const replays = pathsAlong(system, steps).map((path) => replay(system, path, { property, kind }));
-    for (const { verdict, trace } of replays) {
+    const replayed = (path: Trace): ReplayResult => replay(system, path, { property, kind });
+    const joined: Trace[] = [];
+    const replays = pathsAlong(system, steps, (beginning) => joined.push(beginning)).map(replayed);
+    for (const { verdict, trace } of [...replays, ...joined.map(replayed)]) {
       if (verdict !== "violated") continue;
       const text = `${property} still breaks at the end of these steps:\n\n${traceText(trace)}`;
       return { pass: false, message: () => text };
