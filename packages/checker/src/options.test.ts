@@ -38,6 +38,9 @@ test.each<[Untyped, string]>([
   [{ invariants: {} }, "model(...) has no option invariants. There are always, step, sometimes, quiescent, "],
   [{ deadlock: "allow" }, 'deadlock is "allow", and should be "forbidden" or "allowed"'],
   [{ actions: () => ({ count: () => undefined }) }, "actions.count is a plain function, and should be made by the"],
+  [{ always: new Map([["small", () => false]]) }, "always is a Map, and should be a record"],
+  [{ always: Promise.resolve({ small: () => false }) }, "always is a Promise, and should be a record"],
+  [{ actions: async () => ({}) }, "actions is a Promise, and should be a record"],
 ])("a model with the options %j", (options, message) => {
   const whole = { actions: () => ({}), ...options } as unknown as ModelOptions<{ n: ReturnType<typeof value<number>> }>;
   expect(() => model({ n: value<number>(0) }, whole)).toThrow(message);

@@ -52,10 +52,15 @@ export function oneOf(...words: readonly string[]): Check {
   };
 }
 
+/** Their content is not in fields, so they would pass for empty records. */
+const WITHOUT_FIELDS = [Map, Set, Promise] as const;
+
 /** A record with any names; `check` applies to each value. */
 export function each(check: Check): Check {
   return (value, place) => {
     if (typeof value !== "object" || value === null || Array.isArray(value)) reject(place, value, "a record");
+    const other = WITHOUT_FIELDS.find((kind) => value instanceof kind);
+    if (other !== undefined) throw new TypeError(`${place} is a ${other.name}, and should be a record`);
     for (const [name, item] of Object.entries(value)) if (item !== undefined) check(item, `${place}.${name}`);
   };
 }
