@@ -79,6 +79,12 @@ test.each<[string, Parameters<typeof actionText>[0]]>([
   ['partition {side: ["a", "b"]}', { name: "partition", details: { side: ["a", "b"] } }],
   ["heal", { name: "heal", details: {} }],
   ['take {who: "ada", "odd name": null}', { name: "take", details: { who: "ada", "odd name": null } }],
+  // The parameters of a model's action may have any names.
+  ["crash {node: 2}", { name: "crash", details: { node: 2 } }],
+  ["move {from: 1, to: 2}", { name: "move", details: { from: 1, to: 2 } }],
+  ['deliver at b {from: "a"}', { name: "deliver", details: { from: "a", node: "b" } }],
+  ['ask {client: "c"}', { name: "ask", details: { client: "c" } }],
+  ['send {type: "vote"}', { name: "send", details: { message: { type: "vote" } } }],
 ])("an action reads %j", (text, action) => {
   expect(actionText(action)).toBe(text);
 });

@@ -43,16 +43,33 @@ export function actionParts({ name, details }: ActionDescription): {
   readonly place: string;
   readonly content: string;
 } {
-  const { from, to, message, client, node, request, ...rest } = details;
+  const { from, to, message, client, node, request } = details;
   const places: string[] = [];
-  if (typeof from === "string" && typeof to === "string") places.push(`${from} -> ${to}`);
-  if (typeof node === "string") places.push(typeof client === "string" ? `${client} -> ${node}` : `at ${node}`);
-  const contents = [message, request].filter((content) => content !== undefined).map(withoutType);
-  if (Object.keys(rest).length > 0) contents.push(show(rest));
+  // A model's parameters may have the same names, in any combination and with any values.
+  const shown = ["message", "request"];
+  if (typeof from === "string" && typeof to === "string") {
+    places.push(`${from} -> ${to}`);
+    shown.push("from", "to");
+  }
+  if (typeof node === "string") {
+    places.push(typeof client === "string" ? `${client} -> ${node}` : `at ${node}`);
+    shown.push("node");
+    if (typeof client === "string") shown.push("client");
+  }
+  const contents = [message, request]
+    .filter((content) => content !== undefined)
+    .map((content) => contentText(name, content));
+  const rest = Object.entries(details).filter(([field]) => !shown.includes(field));
+  if (rest.length > 0) contents.push(show(Object.fromEntries(rest)));
   return { name, place: joined(places), content: joined(contents) };
 }
 
-/** A message's fields without its type, which the action's name contains. */
+/** A message or a request. In a cluster, the action's name ends with its type. */
+function contentText(action: string, content: Plain): string {
+  return isRecord(content) && action.endsWith(` ${typeOf(content)}`) ? withoutType(content) : show(content);
+}
+
+/** A message's fields without its type. */
 function withoutType(content: Plain): string {
   if (!isRecord(content)) return show(content);
   const { type: _type, ...fields } = content;
