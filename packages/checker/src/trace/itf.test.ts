@@ -86,3 +86,12 @@ test.each<readonly [string, unknown]>([
 test.each([2.5, 2 ** 60])("a trace with the number %d, which no state can have, is refused", (n) => {
   expect(() => fromItf(toItf([{ action: null, state: { log: [n] } }], origin))).toThrow("is not a safe integer");
 });
+
+test("a trace that is nested deeper than any state is refused", () => {
+  const deep = JSON.parse(`${"[".repeat(600)}${"]".repeat(600)}`) as Plain;
+  const traces: readonly Trace[] = [
+    [{ action: null, state: { deep } }],
+    [{ action: { name: "take", details: { deep } }, state: {} }],
+  ];
+  for (const trace of traces) expect(() => fromItf(toItf(trace, origin))).toThrow("nested more than 500 deep");
+});

@@ -9,6 +9,7 @@
 
 import type { Plain } from "@quorate/core";
 import * as z from "zod";
+import { encode } from "../values/encode.ts";
 import type { Trace, TraceStep } from "./trace.ts";
 import { isArray } from "./show.ts";
 
@@ -76,7 +77,7 @@ export function* itfPieces(trace: Trace, origin: TraceOrigin, loop?: number): Ge
   yield ` ]${loop === undefined ? "" : `,\n "loop": ${loop}`}\n}\n`;
 }
 
-/** Reads a trace in the format. @throws z.ZodError or RangeError if `toItf` did not write it */
+/** Reads a trace in the format. @throws z.ZodError, RangeError or NotPlainError if `toItf` did not write it */
 export function fromItf(json: unknown): {
   readonly origin: TraceOrigin;
   readonly trace: Trace;
@@ -89,6 +90,8 @@ export function fromItf(json: unknown): {
     action: taken === null ? null : { name: taken.name, details: fields(taken.details, fromValue) },
     state: fields(state, fromValue),
   }));
+  // A replay compares encodings, and values that are nested too deeply have none.
+  for (const step of trace) for (const part of [step.action, step.state]) encode(part);
   const loop = parsed.loop === undefined ? {} : { loop: parsed.loop };
   return { origin: mutant === undefined ? origin : { ...origin, mutant }, trace, ...loop };
 }
