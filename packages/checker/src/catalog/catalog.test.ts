@@ -123,6 +123,11 @@ test("a missing manifest is null", () => {
   expect(readManifest(token)).toBeNull();
 });
 
+test("a manifest that can't be read is the user's error", () => {
+  const files = { name: "other", specFile: "", manifestFile: root, mutantsFile: "" };
+  expect(() => readManifest(files)).toThrow(UserError);
+});
+
 test("only similar names are suggested", () => {
   expect(didYouMean("clinets", ["servers", "clients"])).toBe(" Did you mean clients?");
   expect(didYouMean("foo", ["run", "list"])).toBe("");

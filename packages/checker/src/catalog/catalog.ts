@@ -141,8 +141,9 @@ export function selectIn(given: string | undefined, word: string): readonly Sele
 /** Reads a spec's manifest; null if it has none. */
 export function readManifest({ manifestFile }: SpecFiles): Manifest | null {
   if (!existsSync(manifestFile)) return null;
-  const text = readFileSync(manifestFile, "utf8");
+  let text = "";
   try {
+    text = readFileSync(manifestFile, "utf8");
     return parseManifest(text);
   } catch (error) {
     throw new UserError(EXIT.load, `${manifestFile} can't be used: ${explainManifestError(error, text)}`);
