@@ -44,7 +44,7 @@ export class Life {
   /** A life from its start on. */
   static started(replayed: Replayed, record: StartRecord, durable: Plain, earlier: Earlier, place: Place): Life {
     const { protocol, config } = replayed;
-    const step = evaluate(place, "the start", () => protocol.start(config, durable));
+    const step = evaluate(place, "the start", () => checked(protocol.start(config, durable)));
     const disk = new DiskRun(replayed.digester, durable, place.life, earlier);
     const life = new Life(replayed, 0, step.state, [], disk, new Leaving(0, 0));
     life.#take(0, step, durable);
@@ -120,7 +120,7 @@ export class Life {
     const input = this.#input(record.input, received, place);
     const before = this.#state;
     const { protocol, config } = this.#replayed;
-    const step = evaluate(place, "the step", () => protocol.step(config, before, input));
+    const step = evaluate(place, "the step", () => checked(protocol.step(config, before, input)));
     this.#take(record.n, step, before.durable);
     this.#compare(record, before, step, place);
     return input;
@@ -237,6 +237,12 @@ export function evaluate<T>(place: Place, what: string, call: () => T): T {
   } catch (error) {
     throw new EvaluationError(`${placeText(place)}: ${what}`, error, "");
   }
+}
+
+/** A protocol's `switch` returns nothing for a request or a message of an unknown type, which a recording may contain. */
+function checked(step: Step<Signature> | undefined): Step<Signature> {
+  if (step === undefined) throw new TypeError("it returned no state and effects; it may not know this input");
+  return step;
 }
 
 function differs(what: string, place: Place): Deviation {

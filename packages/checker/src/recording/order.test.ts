@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Effect, Input, Protocol, Signature, State } from "@quorate/core";
 import { changesOf, digester, effectRecord, RECORDING_DIGEST, RECORDING_FORMAT } from "@quorate/core/recording";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { checkRecordings } from "./check.ts";
 import type { RecordingResult } from "./check.ts";
 import { nodeFiles } from "./files.ts";
@@ -190,4 +190,18 @@ describe.each([
   test("need not leave, since a state machine may drop it", async () => {
     expect((await check(told(written()).stops())).verdict).toBe("holds");
   });
+});
+
+test("a step without a result is named with its place", async () => {
+  const life = new Life("a").step({ type: "request", request: { type: "write" } });
+  // As a protocol does with a request of a type that it does not know.
+  const step = vi.spyOn(relay, "step").mockReturnValue(undefined as never);
+  onTestFinished(() => step.mockRestore());
+  await expect(check(life)).rejects.toThrow(/line 3, step 1: the step .* no state and effects/);
+});
+
+test("a value that is nested too deeply for a replay is refused", async () => {
+  const request = { type: "write", deep: JSON.parse(`${"[".repeat(1100)}${"]".repeat(1100)}`) as unknown };
+  const life = new Life("a").step({ type: "request", request: { type: "write" } }, { type: "request", request });
+  await expect(check(life)).rejects.toThrow("input.request: It is nested more than 1000 deep.");
 });
