@@ -40,3 +40,10 @@ test("a model proves the properties that hold, for its own parameters", async ()
 test("a search that was cut short proves nothing", async () => {
   expect(await provedBy({ statesMax: 3 })).toEqual([]);
 });
+
+test("a name is not proved if another property of that name fails", async () => {
+  const proved = new ProvedModels();
+  const twice = { ...counter, options: { ...counter.options, sometimes: { small: () => false } } };
+  proved.add(expected, { parameters: {}, result: await run(twice), breaksUnedited: false });
+  expect(isProved(proved.of({ type: "mutant", files, mutant }), {}, "small")).toBe(false);
+});

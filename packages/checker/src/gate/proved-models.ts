@@ -25,7 +25,9 @@ export class ProvedModels {
   /** Notes the result of a model. One that a constraint bounds counts too, since the mutant's search has the same bounds. */
   add({ files: { specFile } }: Job, { parameters, result }: JobResult): void {
     if (!isComplete(result)) return;
-    const good = result.properties.filter(({ verdict }) => verdict === "holds" || verdict === "reached");
+    // A mutant names its property without the kind, so all of that name count.
+    const bad = result.properties.filter(({ verdict }) => verdict !== "holds" && verdict !== "reached");
+    const good = result.properties.filter(({ name }) => !bad.some((other) => other.name === name));
     const proved = { parameters, properties: good.map(({ name }) => name) };
     this.#models.set(specFile, [...(this.#models.get(specFile) ?? []), proved]);
   }
