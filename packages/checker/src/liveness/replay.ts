@@ -34,8 +34,9 @@ export function judgeInRun(
   if (explorer.ending?.type === "failed") throw explorer.ending.error;
   recorded.graph.close();
   if (property.kind === "valency") return judgeValency(system, recorded.graph, property, 0).verdict;
-  // A trace need not have the condition and the goal, if the model has.
-  return judgeRuns(recorded.graph, system.tasks, property, 0).verdict === "violated" ? "violated" : "holds";
+  const { verdict } = judgeRuns(recorded.graph, system.tasks, property, 0);
+  // A trace need not have the condition and the goal, if the model has. `alwaysPossible` was judged in all that follows the trace.
+  return verdict === "unreached" && property.kind !== "alwaysPossible" ? "holds" : verdict;
 }
 
 function scopeOf({ kind }: RunProperty, states: readonly Successor[]): Omit<Scope, "property"> {

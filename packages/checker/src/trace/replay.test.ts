@@ -110,3 +110,12 @@ test.each<readonly [string, object, number]>([
   const result = replay(systemOf(edited), trace, { property: "small", kind });
   expect(result).toEqual({ verdict: "violated", trace: trace.slice(0, states) });
 });
+
+test("a goal does not count as possible if the constraint ends all ways before it", async () => {
+  const { options, ...rest } = counter({ deadlock: "allowed" });
+  const open: Model = { ...rest, options: { ...options, alwaysPossible: { arrives: () => false } } };
+  const trace = (await run(open)).properties.find(({ name }) => name === "arrives")?.trace ?? [];
+  const constrained: Model = { ...open, options: { ...open.options, constraint: ({ n }) => n !== 2 } };
+  const result = replay(systemOf(constrained), trace, { property: "arrives", kind: "alwaysPossible" });
+  expect(result).toMatchObject({ verdict: "diverged", isClaimed: true });
+});

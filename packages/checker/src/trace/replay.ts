@@ -35,7 +35,10 @@ export function replay(system: System, trace: Trace, property: Claim, inTime: In
   return {
     verdict: "diverged",
     trace: followed,
-    reason: "there are no two decisions to choose from.",
+    reason:
+      run.kind === "valency"
+        ? "there are no two decisions to choose from."
+        : "no run goes on from its end to the goal within the model's bounds.",
     isClaimed: true,
   };
 }
