@@ -147,6 +147,20 @@ describe("a member that joins", () => {
     });
   });
 
+  test.each([
+    ["http://Node4:2380", "http://node4:2380"],
+    ["http://[0:0:0:0:0:0:0:1]:2380", "http://[::1]:2380"],
+  ])("finds itself if it was added as %s, which its flags turn into %s", async (added, advertised) => {
+    const own = { id: "00000000000000d4", name: "", peerUrls: [added], clientUrls: [], isLearner: false };
+    const members = [...founded.members, own];
+    const ask = (): Promise<Plain> => Promise.resolve({ clusterId: founded.clusterId, protocol: "raft", members });
+    const flags = { name: "m4", advertisePeerUrls: [advertised] };
+    expect(await newIdentity({ ...joining, ...flags }, ask)).toMatchObject({ memberId: own.id });
+    const cluster = [...initialCluster, { name: "m4", peerUrls: [advertised] }];
+    const asNew = newIdentity(optionsOf({ ...flags, initialCluster: cluster }), ask);
+    await expect(asNew).rejects.toThrow("start it with --initial-cluster-state existing");
+  });
+
   test("gets the reason of each other member", async () => {
     const ask = (urls: readonly string[]): Promise<Plain> =>
       urls[0]?.endsWith("2") === true ? nobody() : Promise.resolve(answerOf([]));

@@ -6,6 +6,7 @@ import type { Plain } from "@quorate/core";
 import { errorText } from "@quorate/core/words";
 import { clusterIdOf, memberIdOf } from "../config/ids.ts";
 import type { InitialMember, NodeOptions } from "../config/options.ts";
+import { readUrl } from "../config/urls.ts";
 import { isSameSet } from "../same-set.ts";
 import type { Member } from "../store/types.ts";
 import type { Identity } from "./identity.ts";
@@ -71,7 +72,7 @@ async function demandUnknown(
     // recognise this cluster by the token, since the founders' ids depend on it.
     if (!isSameCluster && !members.some(({ id, peerUrls }) => id === memberIdOf(peerUrls, token))) continue;
     const known = members.find(({ id, peerUrls }) =>
-      isSameCluster ? id === memberId : isSameSet(peerUrls, advertisePeerUrls),
+      isSameCluster ? id === memberId : isAt(peerUrls, advertisePeerUrls),
     );
     if (known === undefined) continue;
     // The others know a member's client URLs only from that member itself.
@@ -139,7 +140,7 @@ async function joinCluster(options: BootstrapOptions, ask: AskCluster): Promise<
   for (const { peerUrls, name: asked } of others) {
     try {
       const cluster = answers.cluster(await ask(peerUrls, { type: "cluster" }));
-      const own = cluster.members.find(({ peerUrls: urls }) => isSameSet(urls, advertisePeerUrls));
+      const own = cluster.members.find(({ peerUrls: urls }) => isAt(urls, advertisePeerUrls));
       if (own === undefined) {
         complaints.push(`${asked} knows of no member at ${advertisePeerUrls.join(", ")}: add it first (member add)`);
         continue;
@@ -163,6 +164,15 @@ async function joinCluster(options: BootstrapOptions, ask: AskCluster): Promise<
   }
   if (earlier !== null) return earlier;
   throw new BootstrapError(`The cluster could not be joined. ${complaints.join("; ")}.`);
+}
+
+/** The list has a member's URLs as the client that added it wrote them, and flags have them in the form of `readUrl`. */
+function isAt(listed: readonly string[], advertised: readonly string[]): boolean {
+  const urls = listed.map((text) => {
+    const result = readUrl(text);
+    return result.ok ? result.url : text;
+  });
+  return isSameSet([...new Set(urls)], advertised);
 }
 
 function namesOf(members: readonly InitialMember[]): string {
