@@ -71,3 +71,15 @@ test("a port in use ends the cluster with an error that names it", async () => {
   expect(code).toBe(EXIT.system);
   await new Promise((resolve) => taken.close(resolve));
 });
+
+test("another cluster at the same ports is not taken for the one that was started", async () => {
+  const [base = 0] = await freePorts(PORTS);
+  const words = ["cluster", "--size", "1", "--base-port", `${base}`, "--data-dir"];
+  const first = workplace.start([...words, "first"]);
+  await first.says(/Try it/);
+  const { code, stdout, stderr } = await workplace.quorate(...words, "second");
+  expect([code, stdout]).toEqual([EXIT.system, ""]);
+  expect(stderr).toContain("Another process listens at 127.0.0.1:");
+  first.child.kill("SIGINT");
+  await first.ended;
+});

@@ -36,6 +36,8 @@ export class LocalMember {
   readonly #lastLines: string[] = [];
   #exitCode: number | null = null;
   #isStopping = false;
+  /** Until the member has its ports, an answer there comes from another process. */
+  #isListening = false;
 
   constructor(plan: LocalMemberPlan, showsLogs: boolean) {
     this.plan = plan;
@@ -48,6 +50,7 @@ export class LocalMember {
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       if (stream !== null) createInterface({ input: stream }).on("line", (line) => this.#onLine(line, showsLogs));
     }
+    this.#child.once("message", () => (this.#isListening = true));
     this.ended = new Promise((resolve) => {
       this.#child.once("error", (error) => resolve(`it could not be started (${error.message})`));
       this.#child.once("close", (code, signal) => {
@@ -71,7 +74,7 @@ export class LocalMember {
     const end = this.ended.then((how): never => {
       throw this.#failure(`has ended: ${how}`);
     });
-    while (!(await Promise.race([end, isReady(this.plan.metricsUrl)]))) {
+    while (!(await Promise.race([end, this.#isListening && isReady(this.plan.metricsUrl)]))) {
       if (performance.now() > deadline) throw this.#failure(`does not serve after ${withinMs / 1000} s`);
       await Promise.race([end, sleep(PROBE_MS)]);
     }

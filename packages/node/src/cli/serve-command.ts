@@ -57,6 +57,8 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
     monitor = await monitorOf(options, node, metrics);
     announce(options, node, monitor, log);
     onServing();
+    // `quorate cluster` waits for this. If it is gone, the closed channel stops the member.
+    process.send?.("listening", () => undefined);
     return await untilEnd(node, stop, log);
   } finally {
     await monitor?.close();
