@@ -95,7 +95,12 @@ function parse(path: string, text: string): unknown {
   const document = parseDocument(text, { prettyErrors: true });
   const [error] = document.errors;
   if (error !== undefined) throw new ConfigError([`${path} is not YAML: ${error.message.trimEnd()}`]);
-  return document.toJS({ maxAliasCount: 100 }) ?? {};
+  try {
+    return document.toJS({ maxAliasCount: 100 }) ?? {};
+  } catch (fault) {
+    // Aliases are only resolved here.
+    throw new ConfigError([`${path} is not YAML: ${errorText(fault)}. A value that begins with * needs quotes.`]);
+  }
 }
 
 function isSection(value: Entry | z.infer<typeof section>): value is z.infer<typeof section> {

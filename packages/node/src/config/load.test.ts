@@ -374,6 +374,7 @@ describe("bad input", () => {
   test.each([
     ["a list", "- name\n", "has to be a mapping from flags to their values"],
     ["invalid YAML", "name: [a\n", "is not YAML: "],
+    ["a value that begins with a star", "cors: *.example.org\n", "is not YAML: Unresolved alias"],
     ["a key twice", "name: a\nname: b\n", "is not YAML: Map keys must be unique"],
     ["a value that is a mapping", "name: { a: b }\n", "name in "],
     ["a section that is a value", "peer-transport-security: a\n", "peer-transport-security in "],
