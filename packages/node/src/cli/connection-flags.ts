@@ -44,7 +44,7 @@ export function connectionOf(command: Command): Connection {
     .split(",")
     .map((endpoint) => endpoint.trim().replace(/\/$/, ""))
     .filter((endpoint) => endpoint !== "");
-  const wrong = endpoints.find((endpoint) => !/^(https?:\/\/)?(\[[\da-f:.]+\]|[^/:\s]+):\d{1,5}$/i.test(endpoint));
+  const wrong = endpoints.find((endpoint) => !isEndpoint(endpoint));
   if (wrong !== undefined || endpoints.length === 0) {
     problems.push(
       `--endpoints is "${read.endpoints}": it has to be host:port, separated by commas, such as 127.0.0.1:2379.`,
@@ -65,6 +65,11 @@ export function connectionOf(command: Command): Connection {
     dialMs,
     commandMs,
   };
+}
+
+function isEndpoint(text: string): boolean {
+  const [, port] = /^(?:https?:\/\/)?(?:\[[\da-f:.]+\]|[^/:\s]+):(\d{1,5})$/i.exec(text) ?? [];
+  return port !== undefined && Number(port) <= 65_535;
 }
 
 function durationOf(flag: string, text: string, problems: string[]): number {
