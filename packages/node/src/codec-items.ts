@@ -5,6 +5,7 @@
  */
 
 import type { Plain } from "@quorate/core";
+import type { Fields } from "./codec-fields.ts";
 import { CodecError } from "./codec-format.ts";
 import { endOf, listAt } from "./codec-lists.ts";
 import { decode } from "./codec-reader.ts";
@@ -45,6 +46,12 @@ export class EncodedItem<T> {
     if (position >= this.length) return undefined;
     const slot = this.#slots?.[position] ?? position;
     return typeof slot === "number" ? (this.#source.valueAt(slot) as T) : slot.value;
+  }
+
+  /** The fields of the record at a position, until the next call. Null if it was added, and so is not encoded. */
+  fieldsAt(position: number): Fields | null {
+    const slot = this.#slots?.[position] ?? position;
+    return typeof slot === "number" ? this.#source.fieldsAt(slot) : null;
   }
 
   with(position: number, value: T): EncodedItem<T> {

@@ -1,6 +1,7 @@
 /** Values that stay encoded, and are decoded together or one by one. */
 
 import type { Plain } from "@quorate/core";
+import { Fields } from "./codec-fields.ts";
 import { endOf } from "./codec-lists.ts";
 import { decodeAll } from "./codec-reader.ts";
 
@@ -22,6 +23,8 @@ export function valuesOf({ text, names, namesBefore }: Stretch): readonly Plain[
 
 /** The last source of which single values were read, with these values: a change searches for what was just found. */
 let recent: { readonly source: Source; readonly values: (Plain | undefined)[] } | null = null;
+
+const fields = new Fields();
 
 /** A stretch of `count` values, which can be decoded one by one. */
 export class Source {
@@ -49,6 +52,13 @@ export class Source {
       values[position] = valuesOf(this.stretchOf(position, position + 1))[0];
     }
     return values[position];
+  }
+
+  /** The fields of the record at a position, until the next call. */
+  fieldsAt(position: number): Fields {
+    const bounds = (this.#bounds ??= boundsOf(this.stretch));
+    const { text, names } = this.stretch;
+    return fields.begin(text, bounds[2 * position] ?? text.length, names);
   }
 
   /** The values from the position `from` up to, but not including, `before`. */

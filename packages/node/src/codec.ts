@@ -28,6 +28,7 @@ import { isList } from "@quorate/core/plain";
 
 export { CodecError, DEPTH_MAX, VALUES_MAX } from "./codec-format.ts";
 export { decode, decodeShared } from "./codec-reader.ts";
+export type { Fields } from "./codec-fields.ts";
 export { itemsOf } from "./codec-items.ts";
 export type { EncodedItem } from "./codec-items.ts";
 

@@ -30,6 +30,7 @@ export const OVERHEAD_BYTES = 64;
 export const byKey: Order<KeyValue, Bytes> = {
   keyOf: ({ key }) => key,
   compare: compareBytes,
+  compareEncoded: (kv, key) => kv.compare("key", key),
   boundOf: (key) => key,
   bytesOf: kvBytes,
 };
@@ -41,6 +42,11 @@ export type VersionKey = Pick<KeyValue, "key" | "modRevision">;
 export const byVersion: Order<Past, VersionKey> = {
   keyOf: ({ kv }) => kv,
   compare: (a, b) => compareBytes(a.key, b.key) || a.modRevision - b.modRevision,
+  compareEncoded: (past, { key, modRevision }) => {
+    const kv = past.into("kv");
+    const difference = kv.compare("key", key);
+    return difference === 0 ? kv.integer("modRevision") - modRevision : difference;
+  },
   boundOf: ({ key, modRevision }) => ({ key, modRevision }),
   bytesOf: ({ kv }) => kvBytes(kv),
 };

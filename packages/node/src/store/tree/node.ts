@@ -10,6 +10,7 @@
  */
 
 import { InvariantViolation } from "@quorate/core";
+import type { Fields } from "../../codec.ts";
 import { Page } from "../../pages/page.ts";
 import type { Part, Parts, Runs } from "../../pages/page.ts";
 
@@ -18,6 +19,8 @@ export type Order<T, K> = {
   keyOf(this: void, entry: T): K;
   /** Negative if `a` comes before `b`, positive if it comes after it, zero if they are equal. */
   compare(this: void, a: K, b: K): number;
+  /** The same for the key of an entry that is still encoded, and `key`. NaN if the entry has to be decoded for that. */
+  compareEncoded?(this: void, entry: Fields, key: K): number;
   /** A copy of the key without references to its entry, which inner nodes must not keep in memory. */
   boundOf(this: void, key: K): K;
   /** The approximate size of the entry on a disk. */

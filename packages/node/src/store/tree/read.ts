@@ -1,5 +1,6 @@
 /** Reads a tree. With n entries each call costs O(log n), plus O(1) for each returned entry. */
 
+import { isDecoded } from "../../codec.ts";
 import { Page, partAt, runAt } from "../../pages/page.ts";
 import type { Part, Runs } from "../../pages/page.ts";
 import { entryAt, itemAt, partsIn } from "./node.ts";
@@ -150,10 +151,20 @@ export function positionOf<T, K>(order: Order<T, K>, run: Part<T>, key: K): numb
   let high = run.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (order.compare(order.keyOf(entryAt(run, middle)), key) < 0) low = middle + 1;
+    if (compareAt(order, run, middle, key) < 0) low = middle + 1;
     else high = middle;
   }
   return low;
+}
+
+/** Compares the key of the entry at a position with `key`. */
+export function compareAt<T, K>(order: Order<T, K>, run: Part<T>, position: number, key: K): number {
+  if (order.compareEncoded !== undefined && !isDecoded(run)) {
+    const fields = run.fieldsAt(position);
+    const difference = fields === null ? NaN : order.compareEncoded(fields, key);
+    if (!Number.isNaN(difference)) return difference;
+  }
+  return order.compare(order.keyOf(entryAt(run, position)), key);
 }
 
 /** The position of the first item, from `from` on, whose key is not before `bound`. The items are ordered by key. */

@@ -1,11 +1,22 @@
 /** Changes a tree. The result is a new tree, which shares all nodes with the old one except for one path. */
 
-import { bytesMaxOf, CHILDREN_MAX, EMPTY, firstKey, innerOf, isSmall, itemAt, leafAfter, leafOf } from "./node.ts";
+import {
+  bytesMaxOf,
+  CHILDREN_MAX,
+  EMPTY,
+  entryAt,
+  firstKey,
+  innerOf,
+  isSmall,
+  itemAt,
+  leafAfter,
+  leafOf,
+} from "./node.ts";
 import { merged, pack, packAfter, partsIn, RUN_MAX, RUNS_MAX } from "./node.ts";
 import type { Common, Inner, Leaf, Order, Tree } from "./node.ts";
 import { partAt, runsOf } from "../../pages/page.ts";
 import type { Part, Parts } from "../../pages/page.ts";
-import { partOf, positionOf } from "./read.ts";
+import { compareAt, partOf, positionOf } from "./read.ts";
 
 /** The tree with `entry`, which replaces the entry with the same key. O(log n). */
 export function put<T, K>(order: Order<T, K>, tree: Tree<T, K>, entry: NoInfer<T>): Tree<T, K> {
@@ -51,8 +62,7 @@ function putInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, entry: T, key: K)
   const run = partAt(parts, at);
   if (run === undefined) return pack(order, [entry]);
   const position = positionOf(order, run, key);
-  const before = run.at(position);
-  const isThere = before !== undefined && order.compare(order.keyOf(before), key) === 0;
+  const isThere = position < run.length && compareAt(order, run, position, key) === 0;
   const changed = isThere ? run.with(position, entry) : run.toSpliced(position, 0, entry);
   const { part, more } = partsOf(changed, position);
   const isFirst = position === 0 && !isThere;
@@ -60,7 +70,7 @@ function putInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, entry: T, key: K)
     firsts: withPart(isFirst ? firsts.with(at, firstKey(order, part)) : firsts, at, more && firstKey(order, more)),
     parts: withPart(parts.with(at, part), at, more),
     count: isThere ? leaf.count : leaf.count + 1,
-    bytes: leaf.bytes + order.bytesOf(entry) - (isThere ? order.bytesOf(before) : 0),
+    bytes: leaf.bytes + order.bytesOf(entry) - (isThere ? order.bytesOf(entryAt(run, position)) : 0),
   };
   if (isWithinLimits(after)) return [leafAfter(leaf, after)];
   // A tree that grows at its end should have full leaves.
