@@ -22,7 +22,33 @@ export function draftOf(state: StoreState): Draft {
 
 /** The state after the command. Its revision is one higher if a key has changed. */
 export function committed({ state, subs }: Draft): StoreState {
-  return subs === 0 ? state : { ...state, revision: state.revision + 1 };
+  return subs === 0 ? state : withKeys(state, state.revision + 1, state);
+}
+
+type KeyTrees = Pick<StoreState, "current" | "history" | "changes" | "attachments">;
+
+/** Names each field, since spreading the state would take about an eighth of a put's time. */
+function withKeys(
+  state: StoreState,
+  revision: number,
+  { current, history, changes, attachments }: KeyTrees,
+): Required<StoreState> {
+  return {
+    revision,
+    compacted: state.compacted,
+    swept: state.swept,
+    current,
+    history,
+    changes,
+    deletions: state.deletions,
+    leases: state.leases,
+    attachments,
+    grants: state.grants,
+    lessorTerm: state.lessorTerm,
+    members: state.members,
+    removedMembers: state.removedMembers,
+    alarms: state.alarms,
+  };
 }
 
 /** Puts `key`. `before` is its current version. */
@@ -41,8 +67,7 @@ export function putKey(
     lease,
   };
   return {
-    state: {
-      ...state,
+    state: withKeys(state, state.revision, {
       current: put(byKey, state.current, kv),
       history: withPast(state, before),
       changes: put(byRevision, state.changes, {
@@ -53,7 +78,7 @@ export function putKey(
         replaced: before?.modRevision ?? 0,
       }),
       attachments: reattached(state, key, before?.lease ?? "0", lease),
-    },
+    }),
     subs: subs + 1,
   };
 }
