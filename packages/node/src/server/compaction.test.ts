@@ -8,11 +8,12 @@ function cuts(
   command = "",
   needed = Infinity,
   isAlone = false,
+  shared = 0,
 ): readonly [number, number][] {
   const made: [number, number][] = [];
   for (let applied = 1; applied <= count; applied++) {
     compaction.onApplied(command, 0);
-    const chosen = compaction.next(needed, isAlone);
+    const chosen = compaction.next(needed, isAlone, shared);
     if (chosen !== null) made.push([applied, chosen.applied]);
     if (compaction.isDue(0, 0)) compaction.onSaved(compaction.mark({ applied, chunks: [] }));
   }
@@ -63,6 +64,11 @@ test("a member without others cuts its log sooner if its state has few chunks", 
   expect(at(10).slice(0, 3)).toEqual([100, 200, 300]);
   expect(at(3_000)).toEqual([3_001, 6_001, 9_001]);
   expect(at(50_000)).toEqual([5_000, 10_000]);
+});
+
+test("a log of small commands keeps its length, although all members have them", () => {
+  const compaction = new Compaction({ commands: 100, bytes: 1_000_000, kept: 0.2, changedBytes: Infinity });
+  expect(cuts(compaction, 219, "", Infinity, false, Infinity)).toEqual([[120, 100]]);
 });
 
 test("commands replaced by another member's snapshot no longer count", () => {

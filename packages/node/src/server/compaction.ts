@@ -26,6 +26,12 @@ export type CompactionLimits = {
  */
 const HELD_TIMES = { commands: 10, bytes: 2 };
 
+/**
+ * A log whose commands every member has is cut once their size is so many times what it keeps. Each full garbage collection has
+ * to mark them, and a start has to decode them.
+ */
+const SHARED_TIMES = 2;
+
 /** Numbers of commands, their bytes, and the keys and versions that they changed, since this process started. */
 type Count = { readonly commands: number; readonly bytes: number; readonly changes: number };
 
@@ -130,9 +136,10 @@ export class Compaction {
    * The saved state that should replace the beginning of the log now, or null. Some followers need the log after the index
    * `needed`: it stays until it is `HELD_TIMES` as long as usual. Without other members (`isAlone`) the log is only needed for
    * the next start. Then it is cut at the last saved state, since it takes memory and time at that start: sooner than usual if it
-   * has more commands than the state has chunks, which a cut has to list.
+   * has more commands than the state has chunks, which a cut has to list. So is a large log, if no member is known to lack
+   * entries up to the index `shared`.
    */
-  next(needed: number = Infinity, isAlone = false): Checkpoint | null {
+  next(needed: number = Infinity, isAlone = false, shared = 0): Checkpoint | null {
     const { commands, bytes, kept } = this.#limits;
     const isOld = (of: Mark): boolean => {
       if (isAlone) return true;
@@ -146,8 +153,9 @@ export class Compaction {
     const [chosen] = this.#marks;
     if (chosen === undefined || !isOld(chosen)) return null;
     const share = kept + (isAlone ? 0 : 1);
-    const isCheap = isAlone && log.commands > chosen.checkpoint.chunks.length;
-    if (!isCheap && log.commands < commands * share && log.bytes < bytes * share) return null;
+    const isUnused = isAlone || (chosen.checkpoint.applied <= shared && log.bytes >= bytes * kept * SHARED_TIMES);
+    const isEarly = isUnused && log.commands > chosen.checkpoint.chunks.length;
+    if (!isEarly && log.commands < commands * share && log.bytes < bytes * share) return null;
     const isLong = log.commands >= commands * HELD_TIMES.commands || log.bytes >= bytes * HELD_TIMES.bytes;
     if (chosen.checkpoint.applied > needed && !isLong) return null;
     this.#cut = countOf(chosen);

@@ -1,5 +1,6 @@
 /** What a member writes besides its log, and what has to wait for it. */
 
+import { nodeId } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { expect, test } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
@@ -209,4 +210,35 @@ test.each([
   saver.onApplied("second", later);
   await saver.saveAtStop(() => ({ applied: 2, chunks: [] }));
   expect(ended).toEqual(saved);
+});
+
+/** After how many commands of 100 bytes a log for 100,000 bytes is first cut, and how many of them stay. */
+async function firstCut(matches: readonly number[] | null, chunks = 0) {
+  const done = () => Promise.resolve();
+  const saver = new StateSaver({
+    storage: { settle: done, save: done, storeChunks: done, changedBytes: 0, room: () => null },
+    limits: { commands: Infinity, bytes: 100_000, kept: 0.05, changedBytes: Infinity },
+    electionMs: 1_000,
+    clock: new FakeClock(),
+    onFailure: (error) => expect.unreachable(String(error)),
+    onReleased: () => {},
+  });
+  const followers = matches?.map((match, at) => ({ node: nodeId(`n${at}`), match, isActive: false })) ?? null;
+  for (let applied = 1; applied < 2_000; applied++) {
+    saver.onApplied("x".repeat(92));
+    saver.saveIfDue(() => ({ applied, chunks: Array(chunks).fill(null) }), followers, Infinity);
+    await done();
+    const cut = saver.cut(followers);
+    if (cut !== null) return { after: applied, stay: applied - cut.applied };
+  }
+  return null;
+}
+
+test.each([
+  { who: "a follower", matches: null, chunks: 0, after: 100 },
+  { who: "a leader whose followers have those that go", matches: [50, 99], chunks: 0, after: 100 },
+  { who: "a leader with a follower that is down and lacks one", matches: [99, 49], chunks: 0, after: 1_050 },
+  { who: "a follower whose state has 299 chunks", matches: null, chunks: 299, after: 300 },
+])("$who cuts a log of large commands after $after, and keeps the latest", async ({ matches, chunks, after }) => {
+  expect(await firstCut(matches, chunks)).toEqual({ after, stay: 50 });
 });

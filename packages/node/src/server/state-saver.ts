@@ -122,7 +122,9 @@ export class StateSaver {
   /** The saved state that should replace the beginning of the log now, or null. `followers` is null if another member leads. */
   cut(followers: readonly Follower[] | null): Checkpoint | null {
     const needed = this.#lagging.neededAfter(followers, this.#options.clock.now());
-    return this.#compaction.next(needed, followers?.length === 0);
+    // Also those that are down count here: they may be back before the log has its full length.
+    const shared = (followers ?? []).reduce((least, { match }) => Math.min(least, match), Infinity);
+    return this.#compaction.next(needed, followers?.length === 0, shared);
   }
 
   /** Saves the present state, if it is time. `followers` is as for `cut`, and `stateBytes` is the size of all its pages. */
