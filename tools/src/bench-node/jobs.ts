@@ -9,7 +9,8 @@ import { errorText } from "@quorate/core/words";
 import { Connection } from "./grpc.ts";
 import { OtherClient } from "./other-client.ts";
 import { progressOf, say } from "./progress.ts";
-import { compact, deleteRange, get, grantLease, leases, put, revisionIn, snapshot, rangeOfAll } from "./requests.ts";
+import { compact, deleteRange, get, grantLease, leases, put, putAll, rangeOfAll } from "./requests.ts";
+import { revisionIn, snapshot } from "./requests.ts";
 import type { Call } from "./requests.ts";
 import { Servers } from "./servers.ts";
 import type { Kind, Memory } from "./servers.ts";
@@ -40,6 +41,8 @@ const LEASE_TTL_S = 5;
 const STRIDE = { read: 6_007, write: 7_919 };
 /** In the cluster of three, a snapshot replaces the log after a tenth of the writes that the third member misses. */
 const SNAPSHOTS = 10;
+/** Before a whole cluster is killed, it gets transactions that write this share of the keys so many times. */
+const REWRITES = { share: 1 / 20, times: 12, putsAtOnce: 10 };
 
 function keyOf(number: number): string {
   return `job/${String(number).padStart(9, "0")}`;
@@ -105,6 +108,7 @@ export async function runJobs(data: Data, kinds: readonly Kind[], directoryOf: (
       await servers.close();
     }
     for (const [name, seen] of await caughtUp(kind, directoryOf(kind), data)) print(lineOf(kind, name, seen));
+    for (const [name, seen] of await allKilled(kind, directoryOf(kind), data)) print(lineOf(kind, name, seen));
   }
 }
 
@@ -148,17 +152,21 @@ async function observed(servers: Servers, place: number, asked: number, act: () 
   };
 }
 
+/** Kills all members, and waits until each of them serves again. Observes the one that takes the most processor time. */
 async function started(servers: Servers): Promise<Observed> {
-  await servers.kill(0);
+  const places = [...servers.endpoints.keys()];
+  await Promise.all(places.map((place) => servers.kill(place)));
   const [start, stolenPercent] = [performance.now(), watchStolenTime()];
-  servers.restart(0);
-  while (!(await isServing(servers.endpoints))) await pause(20);
+  for (const place of places) servers.restart(place);
+  for (const endpoint of servers.endpoints) while (!(await isServing([endpoint]))) await pause(20);
+  const seconds = (performance.now() - start) / 1_000;
+  const [busiest = 0] = places.toSorted((a, b) => servers.processorSeconds(b) - servers.processorSeconds(a));
   return {
-    seconds: (performance.now() - start) / 1_000,
-    processorSeconds: servers.processorSeconds(0),
+    seconds,
+    processorSeconds: servers.processorSeconds(busiest),
     pauseMs: null,
-    turnMs: await servers.longestTurnMs(0),
-    memory: servers.memoryOf(0),
+    turnMs: await servers.longestTurnMs(busiest),
+    memory: servers.memoryOf(busiest),
     stolenPercent: stolenPercent(),
     error: null,
   };
@@ -195,6 +203,33 @@ async function caughtUp(kind: Kind, directory: string, data: Data): Promise<read
     return [
       ["one of three sends a snapshot", sending],
       ["another one starts and receives it", receiving],
+    ];
+  } finally {
+    await servers.close();
+  }
+}
+
+/** All members of three are killed just after scattered writes, which leave the most to apply at the next start. */
+async function allKilled(kind: Kind, directory: string, data: Data): Promise<readonly (readonly [string, Observed])[]> {
+  const servers = await Servers.start(kind, directory, { size: 3, sync: true, ...heapOf(data) });
+  try {
+    const { share, times, putsAtOnce } = REWRITES;
+    const [keys, value] = [Math.ceil(data.keys * share), Buffer.alloc(data.valueBytes, "v")];
+    const transaction = (number: number): Call => {
+      const some = Array.from({ length: putsAtOnce }, (_, at) =>
+        keyOf(((number * putsAtOnce + at) * STRIDE.write) % keys),
+      );
+      return putAll([...new Set(some)], value);
+    };
+    say(`${kind}: three write a few keys many times`);
+    const leader = await servers.leader();
+    const write = (): Promise<void> =>
+      callAll(servers.endpoints.slice(leader, leader + 1), (keys * times) / putsAtOnce, "transactions", transaction);
+    const writing = await observed(servers, leader, leader, write);
+    say(`${kind}: all three start after kill -9`);
+    return [
+      ["three write a twentieth 12 times", writing],
+      ["all three start after kill -9", await started(servers)],
     ];
   } finally {
     await servers.close();
