@@ -1,5 +1,7 @@
 import { Registry } from "prom-client";
 import { afterEach, expect, test } from "vitest";
+import { TestBackend } from "../api/testing/backend.ts";
+import { healthSourceOf } from "./health.ts";
 import type { HealthSource } from "./health.ts";
 import { createMetrics } from "./metrics.ts";
 import { openMonitor } from "./monitor.ts";
@@ -64,6 +66,28 @@ test("a member without space is not healthy, but ready, since it serves reads an
   expect((await get("/readyz")).status).toBe(200);
   const damaged = await open({ alarms: () => ["NOSPACE", "CORRUPT"] });
   expect((await damaged("/readyz")).status).toBe(503);
+});
+
+test("a learner is healthy, but not ready until it is promoted, since it refuses most calls", async () => {
+  const backend = new TestBackend();
+  const id = "000000000000000b";
+  const member = { id, name: "b", peerUrls: ["http://127.0.0.1:1"], clientUrls: [], isLearner: true };
+  backend.apply([{ type: "memberAdd", member }]);
+  const learner = {
+    memberId: id,
+    leader: backend.leader,
+    store: () => backend.store(),
+    linearize: () => backend.linearize(),
+  };
+  const [get, getOfVoter] = [await open(healthSourceOf(learner)), await open(healthSourceOf(backend))];
+  const ready = await get("/readyz");
+  expect([ready.status, await ready.text()]).toEqual([503, "LEARNER\n"]);
+  expect((await get("/readyz?serializable=true")).status).toBe(503);
+  expect((await get("/readyz?exclude=non_learner")).status).toBe(200);
+  expect((await get("/health")).status).toBe(200);
+  expect((await getOfVoter("/readyz")).status).toBe(200);
+  backend.apply([{ type: "memberPromote", id }]);
+  expect((await get("/readyz")).status).toBe(200);
 });
 
 test("the version is etcd's, since clients check it", async () => {

@@ -7,7 +7,7 @@ import { errorText } from "@quorate/core/words";
 import type { Registry } from "prom-client";
 import { hostToListenOn } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
-import { healthOf } from "./health.ts";
+import { readinessOf } from "./health.ts";
 import type { HealthQuestion } from "./health.ts";
 import { answerToProbe, questionOf } from "./probes.ts";
 import type { Answer, ProbeOptions } from "./probes.ts";
@@ -95,9 +95,8 @@ async function answerTo(options: MonitorOptions, request: IncomingMessage): Prom
   }
 }
 
-/** Without space a member still serves reads and deletions, which make room. So it stays in service, as in etcd. */
 async function ready({ health: source }: MonitorOptions, question: HealthQuestion): Promise<Answer> {
-  const found = await healthOf(source, { ...question, exclude: [...question.exclude, "NOSPACE"] });
+  const found = await readinessOf(source, question);
   return found.isHealthy
     ? { status: 200, type: TEXT, body: "ok\n" }
     : { status: 503, type: TEXT, body: `${found.reason}\n` };
