@@ -40,9 +40,16 @@ function messageOf(shape: Shape, json: unknown, depth: number): object {
   if (json === null) return {};
   if (typeof json !== "object" || Array.isArray(json)) throw mismatch(shape.name, json, "an object");
   const message: Record<string, unknown> = {};
+  const chosen = new Map<string, string>();
   for (const [name, value] of Object.entries(json)) {
     const field = shape.byName.get(name);
-    if (field !== undefined && value !== null) message[field.key] = fieldOf(field, value, depth);
+    if (field === undefined || value === null) continue;
+    if (field.oneof !== undefined) {
+      const other = chosen.get(field.oneof);
+      if (other !== undefined) throw invalid(`${shape.name} can have only one of ${other} and ${name}`);
+      chosen.set(field.oneof, name);
+    }
+    message[field.key] = fieldOf(field, value, depth);
   }
   return message;
 }

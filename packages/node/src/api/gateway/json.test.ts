@@ -13,9 +13,27 @@ import { jsonOf } from "./to-json.ts";
 const types = [...new Set(methods.flatMap(([, , request, response]) => [request, response]))];
 
 test.each(types.map((type) => [type.fullName.slice(1), type] as const))("%s is the same after JSON", (name, type) => {
-  const bytes = type.encode(filled(type, 3)).finish();
-  const json = jsonOf(shapeOf(name), [bytes]);
-  expect(Buffer.from(bytesOfJson(shapeOf(name), json))).toEqual(Buffer.from(bytes));
+  // The largest oneof has five fields.
+  for (let choice = 0; choice < 5; choice++) {
+    const bytes = type.encode(filled(type, 3, choice)).finish();
+    const json = jsonOf(shapeOf(name), [bytes]);
+    expect(Buffer.from(bytesOfJson(shapeOf(name), json))).toEqual(Buffer.from(bytes));
+  }
+});
+
+test.each([
+  ["TxnRequest", '{"success":[{"request_put":{},"request_range":{}}]}', "request_put and request_range"],
+  ["TxnRequest", '{"failure":[{"request_put":{},"requestPut":{}}]}', "request_put and requestPut"],
+  ["TxnRequest", '{"compare":[{"version":0,"mod_revision":5}]}', "version and mod_revision"],
+  ["WatchRequest", '{"create_request":{},"cancel_request":{}}', "create_request and cancel_request"],
+])("a %s with two fields of one oneof is refused: %s", (name, json, fields) => {
+  expect(() => bytesOfJson(shapeOf(`etcdserverpb.${name}`), json)).toThrow(`can have only one of ${fields}`);
+});
+
+test("a field of a oneof that is null counts as left out", () => {
+  const shape = shapeOf("etcdserverpb.RequestOp");
+  const json = '{"request_range":null,"request_put":{},"request_txn":null}';
+  expect(jsonOf(shape, [bytesOfJson(shape, json)])).toBe('{"request_put":{}}');
 });
 
 test("64-bit integers keep their value and sign", () => {

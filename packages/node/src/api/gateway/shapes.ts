@@ -27,6 +27,8 @@ export type Field = {
   /** As in a message in memory; requests may have either. */
   readonly key: string;
   readonly isRepeated: boolean;
+  /** The name of its oneof, if it belongs to one. A message has at most one field of each. */
+  readonly oneof?: string | undefined;
   readonly value: Value;
   /** The JSON of a value that is left out. Null for messages. */
   readonly omitted: string | null;
@@ -54,10 +56,10 @@ export function shapeOf(name: string): Shape {
   return shape;
 }
 
-function fieldOf({ name: key, repeated, options, type, resolvedType }: protobuf.Field): Field {
+function fieldOf({ name: key, repeated, partOf, options, type, resolvedType }: protobuf.Field): Field {
   const name = String(options?.["proto_name"] ?? key);
   const value = valueOf(type, resolvedType);
-  return { name, key, isRepeated: repeated, value, omitted: omittedOf(value) };
+  return { name, key, isRepeated: repeated, oneof: partOf?.name, value, omitted: omittedOf(value) };
 }
 
 function valueOf(type: string, resolved: protobuf.Type | protobuf.Enum | null): Value {

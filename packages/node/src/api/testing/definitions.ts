@@ -16,12 +16,13 @@ function servicesIn(scope: protobuf.NamespaceBase): readonly protobuf.Service[] 
   });
 }
 
-/** A message with a value in every field, and messages within it down to `depth`. */
-export function filled(type: protobuf.Type, depth: number): object {
+/** A message with a value in every field, and messages within it down to `depth`. With `choice`, each oneof has only that field. */
+export function filled(type: protobuf.Type, depth: number, choice?: number): object {
   const fields = type.fieldsArray.flatMap((field) => {
-    const { resolvedType } = field.resolve();
+    const { resolvedType, partOf } = field.resolve();
+    if (choice !== undefined && partOf !== null && partOf.oneof[choice % partOf.oneof.length] !== field.name) return [];
     if (resolvedType instanceof protobuf.Type && depth === 0) return [];
-    const value = resolvedType instanceof protobuf.Type ? filled(resolvedType, depth - 1) : simple(field);
+    const value = resolvedType instanceof protobuf.Type ? filled(resolvedType, depth - 1, choice) : simple(field);
     return [[field.name, field.repeated ? [value, value] : value]];
   });
   return Object.fromEntries(fields);
