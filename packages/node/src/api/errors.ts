@@ -112,6 +112,7 @@ type RequestError =
   | "ttlTooLarge"
   | "negativeLeaseId"
   | "badMemberUrls"
+  | "badAlarmAction"
   | "learner"
   | "authNotEnabled"
   | "snapshotUnread"
@@ -133,6 +134,7 @@ export const REQUEST_ERRORS: Readonly<Record<RequestError, Status>> = {
   // etcd accepts negative ids. Here ids are positive, as all that etcd itself chooses.
   negativeLeaseId: etcd(CODE.invalidArgument, "lease ID must be positive"),
   badMemberUrls: etcd(CODE.invalidArgument, "given member URLs are invalid"),
+  badAlarmAction: own(CODE.invalidArgument, "the action for an alarm has to be GET, ACTIVATE or DEACTIVATE"),
   learner: etcd(CODE.unavailable, "rpc not supported for learner"),
   authNotEnabled: etcd(CODE.failedPrecondition, "authentication is not enabled"),
   snapshotUnread: own(CODE.unavailable, "the client has taken nothing of the snapshot for too long: ask for it again"),

@@ -6,7 +6,7 @@ import type { KvHash, StoreState } from "../../store/index.ts";
 import type { AlarmType } from "../../store/types.ts";
 import { apiVersion } from "../../version.ts";
 import { atLeastZero } from "../convert.ts";
-import { MEMBER_FAULTS, STORE_ERRORS, fail } from "../errors.ts";
+import { MEMBER_FAULTS, REQUEST_ERRORS, STORE_ERRORS, fail } from "../errors.ts";
 import { hexIdOf, hexIdToInt64, numberOf } from "../int64.ts";
 import type { ApiMember } from "../member.ts";
 import type { AlarmRequest, AlarmResponse, HashKVRequest, HashKVResponse, HashResponse } from "../messages.ts";
@@ -21,6 +21,7 @@ const service = "Maintenance";
 const ALARMS: readonly (AlarmType | null)[] = [null, "noSpace", "corrupt"];
 const GET = 0;
 const ACTIVATE = 1;
+const DEACTIVATE = 2;
 
 const NO_MEMBER = hexIdToInt64("0000000000000000");
 
@@ -81,6 +82,7 @@ export function maintenanceMethods(member: ApiMember): readonly NamedMethod[] {
 
 async function alarm(member: ApiMember, request: AlarmRequest, size: number): Promise<AlarmResponse> {
   const { backend } = member;
+  if (![GET, ACTIVATE, DEACTIVATE].includes(request.action)) fail(REQUEST_ERRORS.badAlarmAction);
   const type = ALARMS[request.alarm] ?? null;
   await backend.linearize();
   const raised = alarmsOf(backend.store());
