@@ -93,11 +93,14 @@ function numberOfName({ name, names }: Extract<Value, { readonly type: "enum" }>
   throw invalid(`unknown value ${JSON.stringify(json)} for enum ${name}`);
 }
 
-/** As in etcd, the text may be divided into lines. */
+/** Protobuf's JSON allows the standard alphabet or that for URLs, with or without padding. As in etcd, the text may be divided into lines. */
 function bytesOf(text: string): Buffer {
   const digits = /[\r\n]/.test(text) ? text.replaceAll(/[\r\n]/g, "") : text;
-  if (digits.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(digits)) return Buffer.from(digits, "base64");
-  const valid = /^[A-Za-z0-9+/]*/.exec(digits)?.[0].length ?? 0;
+  const alphabet = digits.includes("-") || digits.includes("_") ? /^[A-Za-z0-9_-]*/ : /^[A-Za-z0-9+/]*/;
+  const valid = alphabet.exec(digits)?.[0].length ?? 0;
+  const padding = "=".repeat((4 - (valid % 4)) % 4);
+  // A single digit is less than a byte. Node reads both alphabets.
+  if (valid % 4 !== 1 && ["", padding].includes(digits.slice(valid))) return Buffer.from(digits, "base64");
   throw invalid(`illegal base64 data at input byte ${valid === digits.length ? valid - (valid % 4) : valid}`);
 }
 

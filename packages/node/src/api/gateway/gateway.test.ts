@@ -73,8 +73,8 @@ test.each([
     '{"key":"YQ==","revision":"100"}',
     failed(400, 11, "etcdserver: mvcc: required revision is a future revision"),
   ],
-  ["range", '{"key":"Zm9"}', failed(400, 3, "illegal base64 data at input byte 0")],
-  ["range", '{"key":"Zm-_"}', failed(400, 3, "illegal base64 data at input byte 2")],
+  ["range", '{"key":"Z"}', failed(400, 3, "illegal base64 data at input byte 0")],
+  ["range", '{"key":"Zm?!"}', failed(400, 3, "illegal base64 data at input byte 2")],
   ["range", '{"sort_order":"NO"}', failed(400, 3, 'unknown value "NO" for enum etcdserverpb.RangeRequest_SortOrder')],
   ["lease/revoke", '{"ID":1}', failed(404, 5, "etcdserver: requested lease not found")],
 ])("/v3/kv/%s with %s fails as in etcd", async (path, body, expected) => {

@@ -36,6 +36,16 @@ test("a field of a oneof that is null counts as left out", () => {
   expect(jsonOf(shape, [bytesOfJson(shape, json)])).toBe('{"request_put":{}}');
 });
 
+test("bytes may be in either alphabet of base64, with or without padding", () => {
+  const shape = shapeOf("etcdserverpb.PutRequest");
+  const read = (key: string): string => jsonOf(shape, [bytesOfJson(shape, JSON.stringify({ key }))]);
+  for (const key of ["+/8=", "+/8", "-_8=", "-_8", "-_\n8"]) expect(read(key)).toBe('{"key":"+/8="}');
+  for (const key of ["/w==", "/w", "_w==", "_w"]) expect(read(key)).toBe('{"key":"/w=="}');
+  for (const key of ["+_8=", "_", "_===", "_w=", "-_8==", "-_-_=", "_w==_w==", "_ w"]) {
+    expect(() => read(key)).toThrow("illegal base64 data");
+  }
+});
+
 test("64-bit integers keep their value and sign", () => {
   const shape = shapeOf("etcdserverpb.LeaseGrantRequest");
   for (const value of ["-9223372036854775808", "-1", "4294967296", "9223372036854775807"]) {
