@@ -38,7 +38,7 @@ export function addConnectionFlags(command: Command): Command {
 
 /** @throws UserError with all errors in these flags */
 export function connectionOf(command: Command): Connection {
-  const read = options.parse(command.opts());
+  const read = options.parse(valuesOf(command));
   const problems = [...unknownWords(command)];
   const endpoints = read.endpoints
     .split(",")
@@ -65,6 +65,16 @@ export function connectionOf(command: Command): Connection {
     dialMs,
     commandMs,
   };
+}
+
+/** An empty variable counts as unset, as it does for a member. */
+function valuesOf(command: Command): Record<string, unknown> {
+  const values: Record<string, unknown> = { ...command.opts() };
+  for (const option of command.options) {
+    const name = option.attributeName();
+    if (values[name] === "" && command.getOptionValueSource(name) === "env") values[name] = option.defaultValue;
+  }
+  return values;
 }
 
 function isEndpoint(text: string): boolean {
