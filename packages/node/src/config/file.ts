@@ -67,10 +67,10 @@ export function readConfigFile(path: string): {
     if (isFlagName(key) && !isSection(value)) add(key, key, value);
     else if (isFlagName(key)) problems.push(`${key} in ${path} has to be a value, not a mapping.`);
     else if (keys === undefined) problems.push(unknownKey(path, key, FLAG_NAMES));
-    else if (!isSection(value))
+    else if (value !== null && !isSection(value))
       problems.push(`${key} in ${path} has to be a mapping, with ${[...keys.keys()].join(", ")}.`);
     else {
-      for (const [inner, innerValue] of Object.entries(value)) {
+      for (const [inner, innerValue] of Object.entries(value ?? {})) {
         const name = keys.get(inner);
         if (name === undefined) problems.push(unknownKey(path, `${key}.${inner}`, [...keys.keys()]));
         else add(`${key}.${inner}`, name, innerValue);
@@ -112,7 +112,7 @@ function textOf(value: Exclude<Entry, null>): string {
 }
 
 function unknownKey(path: string, key: string, known: readonly string[]): string {
-  const advice = ETCD_ONLY.get(key);
+  const advice = ETCD_ONLY.get(key.replace(/^peer-transport-security\./, "peer-"));
   if (advice !== undefined) return `${key} in ${path} is a flag of etcd without a counterpart here: ${advice}.`;
   return `${path} has a key ${key}, which is not a flag.${didYouMean(key.split(".").at(-1) ?? key, known)}`;
 }
