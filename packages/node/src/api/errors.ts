@@ -90,6 +90,7 @@ export const MEMBER_FAULTS: Readonly<Record<MemberFault, Status>> = {
     CODE.failedPrecondition,
     "the protocol of this cluster has no learners: add the member without --learner, and it votes once it has the data",
   ),
+  noTransfer: own(CODE.failedPrecondition, "the protocol of this cluster can't hand leadership over"),
   electsItself: own(CODE.failedPrecondition, "the protocol of this cluster replaces a lost leader by itself"),
   leaderAsked: own(CODE.failedPrecondition, "this member leads: ask another one to replace it"),
   noMajority: own(CODE.unavailable, "this member can't reach a majority of the members, which has to agree"),

@@ -22,6 +22,7 @@ import type { StoreState } from "../store/state.ts";
  * - memberChanging: another change of the membership is in progress
  * - fixedMembers: the members of this cluster never change, because of its protocol
  * - noLearners: the protocol has no members without a vote
+ * - noTransfer: the protocol can't transfer leadership to any member
  * - electsItself: the protocol replaces a lost leader without an operator
  * - leaderAsked: this member leads, so it can't replace the leader
  * - noMajority: this member can't reach a majority, which has to agree on the next leader
@@ -43,6 +44,7 @@ export type MemberFault =
   | "memberChanging"
   | "fixedMembers"
   | "noLearners"
+  | "noTransfer"
   | "electsItself"
   | "leaderAsked"
   | "noMajority";

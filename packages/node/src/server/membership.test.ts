@@ -236,6 +236,12 @@ describe("an operator", () => {
     await expect(rig.membership.moveLeader(C)).rejects.toMatchObject({ fault: "noLeader" });
   });
 
+  test("names the protocol as the reason if that can't move leadership", async () => {
+    const rig = new Rig(founders).list(...founders);
+    rig.movesLeadership = false;
+    await expect(rig.membership.moveLeader(B)).rejects.toMatchObject({ fault: "noTransfer" });
+  });
+
   test("gets an error if leadership was not moved", async () => {
     const rig = new Rig(founders).list(...founders);
     const refused = expect(rig.membership.moveLeader(B)).rejects.toMatchObject({ fault: "leaderChanged" });

@@ -100,7 +100,7 @@ export class Membership {
     if (to === this.#self) return;
     if (!view.voters.includes(nodeId(to))) throw new MemberError("badTransferee");
     if (!this.#isConnected(to)) throw new MemberError("transfereeAway");
-    if (!this.#options.replication().transferLeadership(nodeId(to))) throw new MemberError("badTransferee");
+    if (!this.#options.replication().transferLeadership(nodeId(to))) throw new MemberError("noTransfer");
     await this.#until(({ leader }) => leader === to, true);
   }
 

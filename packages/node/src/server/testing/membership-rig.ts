@@ -37,6 +37,7 @@ export class Rig {
   clientUrls: readonly string[] | null = [`http://${A}:2`];
   connected: readonly MemberId[] = [B, C];
   areActive = true;
+  movesLeadership = true;
   logged: Replication["loggedAddresses"] = new Map();
   /** The other members' answers about the members. */
   askMembers: (of: NodeId) => Promise<readonly Member[]> = () => Promise.reject(new Error("no answer"));
@@ -61,7 +62,7 @@ export class Rig {
       linearize: () => Promise.resolve(),
       takeForwarded: () => null,
       receive: () => true,
-      transferLeadership: (to) => rig().note(`transfer to ${to}`),
+      transferLeadership: (to) => rig().movesLeadership && rig().note(`transfer to ${to}`),
       failover: () => false,
       hasFixedMembers: false,
       hasNoLearners: false,
