@@ -10,6 +10,16 @@ import { failureOf } from "./testing/failure.ts";
 
 type Untyped = { readonly [option: string]: unknown };
 
+function* generating(): Generator<Untyped> {
+  yield {};
+}
+
+class Invariants {
+  small(): boolean {
+    return false;
+  }
+}
+
 test.each<[Untyped, string]>([
   [
     { alwyas: {} },
@@ -41,6 +51,9 @@ test.each<[Untyped, string]>([
   [{ always: new Map([["small", () => false]]) }, "always is a Map, and should be a record"],
   [{ always: Promise.resolve({ small: () => false }) }, "always is a Promise, and should be a record"],
   [{ actions: async () => ({}) }, "actions is a Promise, and should be a record"],
+  [{ actions: generating }, "actions is an iterator, and should be a record"],
+  [{ always: new Map([["small", () => false]]).entries() }, "always is an iterator, and should be a record"],
+  [{ always: new Invariants() }, "always only inherits small, and should be a record with fields of its own"],
 ])("a model with the options %j", (options, message) => {
   const whole = { actions: () => ({}), ...options } as unknown as ModelOptions<{ n: ReturnType<typeof value<number>> }>;
   expect(() => model({ n: value<number>(0) }, whole)).toThrow(message);

@@ -61,8 +61,20 @@ export function each(check: Check): Check {
     if (typeof value !== "object" || value === null || Array.isArray(value)) reject(place, value, "a record");
     const other = WITHOUT_FIELDS.find((kind) => value instanceof kind);
     if (other !== undefined) throw new TypeError(`${place} is a ${other.name}, and should be a record`);
+    if (Object.keys(value).length === 0) checkEmpty(value, place, check !== anything);
     for (const [name, item] of Object.entries(value)) if (item !== undefined) check(item, `${place}.${name}`);
   };
+}
+
+/** Rejects an object that only looks empty. @param needsOwn false if inherited fields count, as a protocol's methods do */
+function checkEmpty(value: object, place: string, needsOwn: boolean): void {
+  if (Symbol.iterator in value || Symbol.asyncIterator in value) {
+    throw new TypeError(`${place} is an iterator, and should be a record`);
+  }
+  const prototype: unknown = Object.getPrototypeOf(value);
+  const inherited = Object.getOwnPropertyNames(prototype ?? {}).filter((name) => !(name in Object.prototype));
+  if (!needsOwn || inherited.length === 0) return;
+  throw new TypeError(`${place} only inherits ${inherited.join(", ")}, and should be a record with fields of its own`);
 }
 
 /** A record with these fields only; each may be absent. */
