@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { setting } from "./catalog/settings.ts";
 import { model, value } from "./model/model.ts";
 import { choice, flag, integer, spec } from "./spec.ts";
 
@@ -43,4 +44,10 @@ test.each([
 
 test("a spec without parameters has none", () => {
   expect(spec({ about: "a", build: () => model({}, { actions: () => ({}) }) }).parameters).toEqual({});
+});
+
+test.each([[2], [integer("a bound", { min: 0, max: 2 } as never)]])("a parameter %j has no value", (bound) => {
+  const parameters = { bound: bound as ReturnType<typeof integer> };
+  const defined = spec({ about: "a", parameters, build: () => model({}, { actions: () => ({}) }) });
+  expect(() => setting(defined, null, "s", {})).toThrow("s: the parameter bound has no default");
 });

@@ -170,6 +170,12 @@ function complete(spec: Spec, name: string, given: ParameterValues): ParameterVa
     if (parse(parameter, String(value)) !== value) reject(EXIT.load, spec, name, `${key} can't be ${value}`);
   }
   const defaults = Object.entries(spec.parameters).map(([key, parameter]) => [key, parameter.default] as const);
+  // Specs run without type checks, and most properties hold if they compare something with undefined.
+  const [lacking] = defaults.find(([key, value]) => (own(given, key) ?? value) === undefined) ?? [];
+  if (lacking !== undefined) {
+    const advice = 'A parameter is made by integer("what it means", { min, max, default }), choice or flag';
+    throw new UserError(EXIT.load, `${name}: the parameter ${lacking} has no default. ${advice}.`);
+  }
   return { ...Object.fromEntries(defaults), ...given };
 }
 
