@@ -166,3 +166,10 @@ describe("properties of a node's steps", () => {
     ]);
   });
 });
+
+test("a property of a node's steps that reads a field that nodes lack is an error", async () => {
+  type Mistaken = { readonly durable?: { readonly n: number } };
+  const stays = (before: Mistaken, after: Mistaken): boolean => before.durable?.n === after.durable?.n;
+  const { failure } = await run(cluster(cast({ nodes, nodeSteps: { stays } })));
+  expect(failure?.error.message).toContain("a node has no durable.");
+});

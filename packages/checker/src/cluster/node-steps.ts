@@ -3,8 +3,10 @@
 import type { Signature } from "@quorate/core";
 import type { FingerprintedCursor, Predicate } from "../engine/system.ts";
 import type { Cursor } from "../engine/frontier.ts";
+import { named } from "../engine/named.ts";
 import { isEqual } from "../values/equal.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
+import type { MissingFields } from "../values/missing-fields.ts";
 import { callTwice, givenAtOnce } from "../values/purity.ts";
 import type { Cluster, NodeView } from "./cluster.ts";
 import type { NodeViews } from "./node-views.ts";
@@ -17,10 +19,17 @@ export class NodeSteps {
   readonly #properties: readonly NodeStepProperty[];
   readonly #views: NodeViews;
   readonly #orders: FieldOrders;
+  readonly #missingFields: MissingFields | null;
   /** Whether any step so far breaks a property. Until then the predicates need not call them. */
   #isAnyBroken = false;
 
-  constructor(properties: NodeStepProperties | undefined, views: NodeViews, orders: FieldOrders) {
+  constructor(
+    properties: NodeStepProperties | undefined,
+    views: NodeViews,
+    orders: FieldOrders,
+    missingFields: MissingFields | null = null,
+  ) {
+    this.#missingFields = missingFields;
     this.#properties = Object.entries(properties ?? {});
     this.#views = views;
     this.#orders = orders;
@@ -58,10 +67,13 @@ export class NodeSteps {
 
   #keeps([name, holds]: NodeStepProperty, views: NodeStepViews): boolean {
     const answer = (before: NodeView<Signature>, after: NodeView<Signature>): boolean => {
-      const result: unknown = givenAtOnce(holds(before, after));
+      const result: unknown = givenAtOnce(holds(named("a node", before), named("a node", after)));
       if (typeof result !== "boolean") throw new TypeError(`it returned ${String(result)} instead of true or false`);
       return result;
     };
-    return callTwice(`the node step property ${name}`, views, answer, { orders: this.#orders });
+    const reader = `the node step property ${name}`;
+    const isKept = callTwice(reader, views, answer, { orders: this.#orders });
+    this.#missingFields?.watch(reader, views, holds);
+    return isKept;
   }
 }

@@ -63,7 +63,9 @@ export class ProjectedNodes {
     const orders = this.#hasher.fieldOrders;
     try {
       const result = this.#recorder.apart(() => callTwice(name, [node], project, { orders }));
-      return internResult(name, [node], this.#table, result);
+      const id = internResult(name, [node], this.#table, result);
+      this.#recorder.apart(() => this.#hasher.missingFields?.watch<[NodeView<Signature>]>(name, [node], projection));
+      return id;
     } catch (error) {
       // The property may catch what it throws, so it is then called as any other function.
       return this.#recorder.refuse(hasThrown ? new Restart("a projection throws") : error);

@@ -127,7 +127,7 @@ export class ClusterSystem implements System, ClusterLayout {
     this.nodeNames = Object.keys(options.nodes);
     this.outcomes = new Outcomes(options, hasher, (node, before, after) => nodeSteps.isBroken(node, before, after));
     this.nodeViews = new NodeViews(this.nodeNames, this.outcomes);
-    const nodeSteps = new NodeSteps(options.nodeSteps, this.nodeViews, hasher.fieldOrders);
+    const nodeSteps = new NodeSteps(options.nodeSteps, this.nodeViews, hasher.fieldOrders, hasher.missingFields);
     this.nodeStep = nodeSteps.predicates(this.nodeNames.length, this.from, this.to);
     this.#hasher = hasher;
     this.conditions = new ConditionsTable(options, hasher);

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
-import type { ClusterState } from "../cluster/cluster.ts";
+import type { ClusterState, NodeView } from "../cluster/cluster.ts";
 import { model, value } from "../model/model.ts";
+import { projection } from "../projection.ts";
 import { resultJson } from "../report/json.ts";
 import { run } from "../run.ts";
 import { countingCluster } from "../testing/counting.ts";
@@ -37,4 +38,15 @@ test("a field that only some states have is none, and neither is one that is loo
     },
   );
   expect((await run(jobs)).missingFields).toEqual([]);
+});
+
+test("a misspelt field is also reported in a property of a node's steps, and in a projection", async () => {
+  const isSmall = ({ disk }: NodeView<CountSignature>): boolean => !(Number((disk as unknown as Untyped)["cuont"]) > 2);
+  const projected = projection(isSmall);
+  const always = { holds: ({ nodes }: ClusterState<CountSignature>) => nodes.map(projected).every(Boolean) };
+  const { missingFields } = await run(countingCluster({ always, nodeSteps: { isSmall } }));
+  expect(missingFields).toEqual([
+    "a projection of the nodes reads cuont, which no state has. Did you mean count?",
+    "the node step property isSmall reads cuont, which no state has. Did you mean count?",
+  ]);
 });

@@ -4,9 +4,14 @@
  */
 
 import { didYouMean } from "@quorate/core/words";
+import { copyOf } from "./copy.ts";
 
 /** Fields that JavaScript and its tools look up on any object. */
 export const PROBES: ReadonlySet<string> = new Set(["toJSON", "then", "nodeType", "$$typeof", "asymmetricMatch"]);
+
+/** So many first calls of a function are watched, and later one of so many. That is slow. */
+const WATCHED_FIRST = 64;
+const WATCHED_EVERY = 256;
 
 interface Missing {
   readonly reader: string;
@@ -31,6 +36,8 @@ export class MissingFields {
   /** By reader and field. */
   readonly #missing = new Map<string, Missing>();
   readonly #textsMet: () => TextsMet;
+  /** By reader: how often `watch` was asked. */
+  readonly #calls = new Map<string, number>();
 
   constructor(textsMet: () => TextsMet) {
     this.#textsMet = textsMet;
@@ -47,6 +54,18 @@ export class MissingFields {
       return known;
     };
     return view(value) as T;
+  }
+
+  /** Now and then calls a function once more, to note the missing fields that it reads in `inputs`. */
+  watch<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown): void {
+    const calls = this.#calls.get(reader) ?? 0;
+    this.#calls.set(reader, calls + 1);
+    if (calls >= WATCHED_FIRST && calls % WATCHED_EVERY !== 0) return;
+    try {
+      call(...this.watched(copyOf(inputs, "same"), reader));
+    } catch {
+      // Some functions can't take these views, such as structuredClone. The other calls show the errors that count.
+    }
   }
 
   /** A sentence for each field that no state has. */
