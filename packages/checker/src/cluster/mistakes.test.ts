@@ -173,3 +173,10 @@ test("a property of a node's steps that reads a field that nodes lack is an erro
   const { failure } = await run(cluster(cast({ nodes, nodeSteps: { stays } })));
   expect(failure?.error.message).toContain("a node has no durable.");
 });
+
+test("a property of a node's steps may clone the nodes", async () => {
+  const clones = (before: object, after: object): boolean => structuredClone([before, after]).length === 2;
+  const { failure, properties } = await run(cluster(cast({ nodes, nodeSteps: { clones } })));
+  expect(failure).toBe(null);
+  expect(properties).toMatchObject([{ name: "clones", verdict: "holds" }]);
+});

@@ -67,7 +67,7 @@ export class NodeSteps {
 
   #keeps([name, holds]: NodeStepProperty, views: NodeStepViews): boolean {
     const answer = (before: NodeView<Signature>, after: NodeView<Signature>): boolean => {
-      const result: unknown = givenAtOnce(holds(named("a node", before), named("a node", after)));
+      const result: unknown = givenAtOnce(withNamedViews(holds, before, after));
       if (typeof result !== "boolean") throw new TypeError(`it returned ${String(result)} instead of true or false`);
       return result;
     };
@@ -75,5 +75,15 @@ export class NodeSteps {
     const isKept = callTwice(reader, views, answer, { orders: this.#orders });
     this.#missingFields?.watch(reader, views, holds);
     return isKept;
+  }
+}
+
+/** Calls a property with views that reject unknown fields, unless it needs the plain ones: `structuredClone` takes no others. */
+function withNamedViews(holds: NodeStepProperty[1], ...[before, after]: NodeStepViews): unknown {
+  try {
+    return holds(named("a node", before), named("a node", after));
+  } catch (error) {
+    if (error instanceof Error && error.name === "DataCloneError") return holds(before, after);
+    throw error;
   }
 }
