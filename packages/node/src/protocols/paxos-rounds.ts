@@ -1,14 +1,14 @@
 /** The settings for a node of total order broadcast from Paxos: a round of single-decree Paxos for each batch of commands. */
 
 import { log, paxos, paxosConfig } from "@quorate/core";
-import type { Paxos, Plain } from "@quorate/core";
+import type { Paxos, Plain, State } from "@quorate/core";
 import { coordinates, firstPosition, knownCoordinator, latestDurable } from "@quorate/core/equivalence";
 import { roundsConfig, totalOrderFromConsensus } from "@quorate/core/equivalence";
 import type { Entry, Rounds, RoundsDurable } from "@quorate/core/equivalence";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
 import { paxosDurable, position, readRoundsEntry, readRoundsMessage } from "./paxos-rounds-messages.ts";
-import type { Runnable } from "./runnable.ts";
+import type { Follower, Runnable } from "./runnable.ts";
 
 const natural = z.number().int().nonnegative();
 const head = z.strictObject({ lives: natural, instance: z.strictObject({ round: natural, state: paxosDurable }) });
@@ -36,6 +36,10 @@ const layout: Layout<RoundsDurable<Paxos>> = {
 };
 
 const protocol = totalOrderFromConsensus(paxos);
+
+function peersOf({ silentHeartbeats }: Rounds<Paxos>["config"], { volatile }: State<Rounds<Paxos>>): Follower[] {
+  return volatile.peers.map(({ node, index: match, silent }) => ({ node, match, isActive: silent < silentHeartbeats }));
+}
 
 export const paxosRoundsRunnable: Runnable<Rounds<Paxos>> = {
   name: protocol.name,
@@ -84,12 +88,8 @@ export const paxosRoundsRunnable: Runnable<Rounds<Paxos>> = {
     };
   },
 
-  followers(config, state) {
-    if (!coordinates(config, state)) return null;
-    return state.volatile.peers.map(({ node, index: match, silent }) => {
-      return { node, match, isActive: silent < config.silentHeartbeats };
-    });
-  },
+  followers: (config, state) => (coordinates(config, state) ? peersOf(config, state) : null),
+  peers: peersOf,
 
   logged({ log: entries }) {
     const all = log.slice(entries, log.firstIndex(entries), log.lastIndex(entries));

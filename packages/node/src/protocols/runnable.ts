@@ -72,6 +72,8 @@ export type Runnable<S extends Signature> = {
   view(config: S["config"], state: State<S>): ProtocolView;
   /** A leader's knowledge about the others, or null if this node does not lead. */
   followers(config: S["config"], state: State<S>): readonly Follower[] | null;
+  /** Any node's knowledge about the others, if they may ask any node for what they lack. Otherwise they get it from the leader. */
+  peers?(config: S["config"], state: State<S>): readonly Follower[];
   /**
    * Whether a member's log keeps all entries up to `match` as long as the term lasts. If it lacks some, its disk has lost them.
    */

@@ -27,8 +27,8 @@ export type CompactionLimits = {
 const HELD_TIMES = { commands: 10, bytes: 2 };
 
 /**
- * A log whose commands every member has is cut once their size is so many times what it keeps. Each full garbage collection has
- * to mark them, and a start has to decode them.
+ * A log whose commands no member needs from this one is cut once their size is so many times what it keeps. Each full garbage
+ * collection has to mark them, and a start has to decode them.
  */
 const SHARED_TIMES = 2;
 

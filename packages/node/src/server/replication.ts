@@ -480,7 +480,9 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // Entries that are about to be removed should not be written.
     if (!isSwept(this.store)) return;
     const followers = this.followers();
-    const cut = this.#saver.cut(followers);
+    // A cut makes the transfer of a snapshot begin again, so whoever may be sending one has to look at the others.
+    const peers = this.#options.runnable.peers?.(this.#config, stateOf(this.#shell.state));
+    const cut = this.#saver.cut(peers ?? followers);
     if (cut !== null) this.#request({ type: "compact", index: cut.applied, chunks: cut.chunks });
     this.#saver.saveIfDue(() => this.#checkpoint(), followers, diskSizeOf(this.store));
   }

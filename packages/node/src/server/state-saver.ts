@@ -119,7 +119,7 @@ export class StateSaver {
     this.#options.storage.settle(committed).catch(this.#options.onFailure);
   }
 
-  /** The saved state that should replace the beginning of the log now, or null. `followers` is null if another member leads. */
+  /** The saved state that should replace the beginning of the log now, or null. `followers` is null if no member asks this one for entries. */
   cut(followers: readonly Follower[] | null): Checkpoint | null {
     const needed = this.#lagging.neededAfter(followers, this.#options.clock.now());
     // Also those that are down count here: they may be back before the log has its full length.

@@ -1,0 +1,98 @@
+/** With paxos-rounds a member that lags asks any other, so none may cut its log early while one lacks entries. */
+
+import { nodeId } from "@quorate/core";
+import type { NodeId, Paxos } from "@quorate/core";
+import type { Rounds } from "@quorate/core/equivalence";
+import { expect, test } from "vitest";
+import { paxosRoundsRunnable as runnable } from "../protocols/paxos-rounds.ts";
+import { FakeClock } from "../shell/fake-clock.ts";
+import { put } from "../store/testing/requests.ts";
+import { ReplicatedStore } from "./replication.ts";
+
+const voters = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
+const nothing = (): void => undefined;
+const done = (): Promise<void> => Promise.resolve();
+
+/** How many of the `running` members have cut their log after commands of a third of its full size. */
+async function cutting(running: number): Promise<number> {
+  const clock = new FakeClock();
+  const stores = new Map<NodeId, ReplicatedStore<Rounds<Paxos>>>();
+  const cut = new Set<NodeId>();
+  for (const self of voters.slice(0, running)) {
+    const setup = {
+      self,
+      cluster: "c",
+      voters,
+      asksBeforeElection: true,
+      heartbeatMs: 100,
+      electionMs: 1_000,
+      bytesPerMessageMax: 1_000_000,
+      commandsPerMessageMax: 256,
+    };
+    const store = new ReplicatedStore<Rounds<Paxos>>({
+      runnable,
+      protocol: runnable.protocol,
+      observer: null,
+      setup,
+      origin: self,
+      durable: runnable.protocol.initial(runnable.config(setup)),
+      write: ({ snapshot }) => {
+        if (snapshot !== null) cut.add(self);
+        return done();
+      },
+      storage: {
+        committed: 0,
+        checkpoint: null,
+        settle: done,
+        save: done,
+        storeChunks: done,
+        changedBytes: 0,
+        room: () => null,
+      },
+      send: (to, message) => void setImmediate(() => stores.get(to)?.receive(self, message)),
+      readsEncodedPages: () => true,
+      forward: () => Promise.resolve({ type: "unsent" }),
+      requestTimeoutMs: 1_000_000,
+      pendingMax: 100,
+      compaction: { commands: Infinity, bytes: 300_000, kept: 0.05, changedBytes: Infinity },
+      clock,
+      random: () => 0,
+      spans: null,
+      listener: {
+        onApplied: nothing,
+        onCompacted: nothing,
+        onFounded: nothing,
+        onRefused: nothing,
+        onTurn: nothing,
+        onSlowApply: nothing,
+        onApplyFailed: nothing,
+        onFlush: nothing,
+        onPause: nothing,
+        onHung: nothing,
+        onUnknown: nothing,
+        onFailure: (error) => expect.unreachable(String(error)),
+      },
+    });
+    stores.set(self, store);
+  }
+  for (const store of stores.values()) store.begin();
+  const [first] = stores.values();
+  for (let count = 0; count < 100; count++) {
+    const progress = { isApplied: false };
+    void first?.propose(put("key", "v".repeat(1_000))).then(() => (progress.isApplied = true));
+    while (!progress.isApplied) {
+      clock.advance(5);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+  }
+  for (const store of stores.values()) store.stop();
+  return cut.size;
+}
+
+test("all members cut a log of large commands early if all have them", async () => {
+  expect(await cutting(3)).toBe(3);
+});
+
+test("no member does while another one lacks them, since each cut would make its snapshot begin again", async () => {
+  expect(await cutting(2)).toBe(0);
+});
