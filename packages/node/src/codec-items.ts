@@ -18,6 +18,8 @@ type Slot<T> = number | { readonly value: T };
 
 /** Once so many times the values of an item were decoded one by one, it is cheaper to keep all of them decoded. */
 const BUSY_TIMES = 2;
+/** The same for looks at their encoded fields. These create nothing, but long keys compare ten times as fast once they are decoded. */
+const LOOKED_TIMES = 32;
 
 /**
  * A list of values that stay encoded. Its methods are those of an array, with positions from 0 on. A changed item shares the bytes,
@@ -39,7 +41,8 @@ export class EncodedItem<T> {
 
   /** Whether so many values were read that `decoded` should take the place of this item. */
   get isBusy(): boolean {
-    return this.#source.reads >= BUSY_TIMES * this.#source.count;
+    const { reads, looks, count } = this.#source;
+    return reads >= BUSY_TIMES * count || looks >= LOOKED_TIMES * count;
   }
 
   at(position: number): T | undefined {

@@ -31,6 +31,7 @@ export class Source {
   readonly stretch: Stretch;
   readonly count: number;
   #reads = 0;
+  #looks = 0;
   /** Two numbers for each value, and for the end: the position in the text, and the number of names before it. */
   #bounds: readonly number[] | null = null;
 
@@ -42,6 +43,11 @@ export class Source {
   /** How often `valueAt` had to decode a value. */
   get reads(): number {
     return this.#reads;
+  }
+
+  /** How often `fieldsAt` was called. */
+  get looks(): number {
+    return this.#looks;
   }
 
   valueAt(position: number): Plain | undefined {
@@ -56,6 +62,7 @@ export class Source {
 
   /** The fields of the record at a position, until the next call. */
   fieldsAt(position: number): Fields {
+    this.#looks += 1;
     const bounds = (this.#bounds ??= boundsOf(this.stretch));
     const { text, names } = this.stretch;
     return fields.begin(text, bounds[2 * position] ?? text.length, names);

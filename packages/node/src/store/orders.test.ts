@@ -4,6 +4,7 @@ import type { Plain } from "@quorate/core";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { encode, isDecoded, itemsOf } from "../codec.ts";
+import { partAt } from "../pages/page.ts";
 import type { Part } from "../pages/page.ts";
 import { byKey, byVersion } from "./orders.ts";
 import type { Order } from "./tree/node.ts";
@@ -100,4 +101,16 @@ function expectNothingDecoded<T extends Plain, K>(order: Order<T, K>, entryOf: (
 test("a search among encoded versions does not decode them", () => {
   expectNothingDecoded(byKey, (kv) => kv);
   expectNothingDecoded(byVersion, (kv) => ({ kv, until: 9_000 }));
+});
+
+test("a run that is searched very often is decoded, since decoded keys compare several times as fast", () => {
+  const entries = Array.from({ length: 33 }, (_, at) => {
+    return { key: `k${100 + at}`, value: "v", createRevision: 2, modRevision: 2, version: 1, lease: "0" };
+  });
+  const parts = encoded([entries.slice(0, 1), entries.slice(1)]);
+  const isDecodedAfter = (searches: number): boolean => {
+    for (let left = searches; left > 0; left--) positionOf(byKey, partAt(parts, 1) ?? [], "k120");
+    return isDecoded(parts[1] ?? []);
+  };
+  expect([isDecodedAfter(100), isDecodedAfter(200)]).toEqual([false, true]);
 });
