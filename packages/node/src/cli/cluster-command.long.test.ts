@@ -1,4 +1,6 @@
+import { rmSync } from "node:fs";
 import { createServer } from "node:net";
+import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../exit.ts";
 import { freePorts } from "../free-ports.ts";
@@ -82,4 +84,29 @@ test("another cluster at the same ports is not taken for the one that was starte
   expect(stderr).toContain("Another process listens at 127.0.0.1:");
   first.child.kill("SIGINT");
   await first.ended;
+});
+
+test("a cluster starts again after one of its members was replaced by a learner", async () => {
+  const [base = 0] = await freePorts(PORTS);
+  const words = ["cluster", "--size", "2", "--base-port", `${base}`, "--data-dir", "learning"];
+  const change = async (...how: readonly string[]) =>
+    (await workplace.quorate("member", ...how, "--endpoints", `127.0.0.1:${base}`)).code;
+  const first = workplace.start(words);
+  await first.says(/Try it/);
+  await expect.poll(() => change("remove", "m2")).toBe(EXIT.ok);
+  await expect
+    .poll(() => change("add", "m2", "--learner", "--peer-urls", `http://127.0.0.1:${base + 11}`))
+    .toBe(EXIT.ok);
+  const [, again = ""] = await first.says(/npx quorate (serve --name m2 .*)\n/);
+  rmSync(join(workplace.folder, "learning", "m2"), { recursive: true });
+  const learner = workplace.start([...again.replaceAll("'", "").split(" "), "--initial-cluster-state", "existing"]);
+  await learner.says(/a member leads/);
+  for (const { child, ended } of [learner, first]) {
+    child.kill("SIGINT");
+    await ended;
+  }
+  const second = workplace.start(words);
+  await second.says(/Try it/);
+  second.child.kill("SIGINT");
+  await second.ended;
 });

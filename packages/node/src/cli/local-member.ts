@@ -105,9 +105,10 @@ export class LocalMember {
   }
 }
 
+/** A learner counts too: it serves as far as it can until it is promoted. */
 async function isReady(metricsUrl: string): Promise<boolean> {
   try {
-    return (await fetch(`${metricsUrl}/readyz`)).ok;
+    return (await fetch(`${metricsUrl}/readyz?exclude=non_learner`)).ok;
   } catch {
     // Nothing listens there yet.
     return false;
