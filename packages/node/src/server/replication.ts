@@ -262,7 +262,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   #send(to: NodeId, message: S["message"]): void {
     const { runnable, send, readsEncodedPages } = this.#options;
-    const sent = runnable.withChunk(message, (chunk) => sentChunk(chunk, readsEncodedPages(to)));
+    const sent = runnable.withChunk(message, (chunk) => {
+      this.#saver.onChunkSent();
+      return sentChunk(chunk, readsEncodedPages(to));
+    });
     send(to, sent);
   }
 

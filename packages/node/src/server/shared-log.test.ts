@@ -3,22 +3,24 @@
 import { nodeId } from "@quorate/core";
 import type { NodeId, Paxos } from "@quorate/core";
 import type { Rounds } from "@quorate/core/equivalence";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { paxosRoundsRunnable as runnable } from "../protocols/paxos-rounds.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { put } from "../store/testing/requests.ts";
 import { ReplicatedStore } from "./replication.ts";
+import { StateSaver } from "./state-saver.ts";
 
 const voters = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
 const nothing = (): void => undefined;
 const done = (): Promise<void> => Promise.resolve();
 
-/** How many of the `running` members have cut their log after commands of a third of its full size. */
-async function cutting(running: number): Promise<number> {
+/** How many members have cut their log after so many commands, 300 of which fill it. The third gets no messages for the first `missed`. */
+async function cutting(commands: number, missed: number): Promise<number> {
   const clock = new FakeClock();
   const stores = new Map<NodeId, ReplicatedStore<Rounds<Paxos>>>();
   const cut = new Set<NodeId>();
-  for (const self of voters.slice(0, running)) {
+  let count = 0;
+  for (const self of voters) {
     const setup = {
       self,
       cluster: "c",
@@ -49,7 +51,9 @@ async function cutting(running: number): Promise<number> {
         changedBytes: 0,
         room: () => null,
       },
-      send: (to, message) => void setImmediate(() => stores.get(to)?.receive(self, message)),
+      send: (to, message) => {
+        if (count >= missed || to !== voters[2]) setImmediate(() => stores.get(to)?.receive(self, message));
+      },
       readsEncodedPages: () => true,
       forward: () => Promise.resolve({ type: "unsent" }),
       requestTimeoutMs: 1_000_000,
@@ -77,7 +81,7 @@ async function cutting(running: number): Promise<number> {
   }
   for (const store of stores.values()) store.begin();
   const [first] = stores.values();
-  for (let count = 0; count < 100; count++) {
+  for (; count < commands; count++) {
     const progress = { isApplied: false };
     void first?.propose(put("key", "v".repeat(1_000))).then(() => (progress.isApplied = true));
     while (!progress.isApplied) {
@@ -90,9 +94,18 @@ async function cutting(running: number): Promise<number> {
 }
 
 test("all members cut a log of large commands early if all have them", async () => {
-  expect(await cutting(3)).toBe(3);
+  expect(await cutting(100, 0)).toBe(3);
 });
 
 test("no member does while another one lacks them, since each cut would make its snapshot begin again", async () => {
-  expect(await cutting(2)).toBe(0);
+  expect(await cutting(100, 100)).toBe(0);
+});
+
+test("a member notes that it sends its snapshot", async () => {
+  const onChunkSent = vi.spyOn(StateSaver.prototype, "onChunkSent");
+  onTestFinished(() => onChunkSent.mockRestore());
+  await cutting(100, 0);
+  expect(onChunkSent).not.toHaveBeenCalled();
+  await cutting(800, 700);
+  expect(onChunkSent).toHaveBeenCalled();
 });

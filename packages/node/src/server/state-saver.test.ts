@@ -213,16 +213,19 @@ test.each([
 });
 
 /** After how many commands of 100 bytes a log for 100,000 bytes is first cut, and how many of them stay. */
-async function firstCut(matches: readonly number[] | null, chunks = 0) {
+async function firstCut(matches: readonly number[] | null, chunks = 0, sentMsAgo: number | null = null) {
+  const clock = new FakeClock();
   const done = () => Promise.resolve();
   const saver = new StateSaver({
     storage: { settle: done, save: done, storeChunks: done, changedBytes: 0, room: () => null },
     limits: { commands: Infinity, bytes: 100_000, kept: 0.05, changedBytes: Infinity },
     electionMs: 1_000,
-    clock: new FakeClock(),
+    clock,
     onFailure: (error) => expect.unreachable(String(error)),
     onReleased: () => {},
   });
+  if (sentMsAgo !== null) saver.onChunkSent();
+  clock.advance(sentMsAgo ?? 0);
   const followers = matches?.map((match, at) => ({ node: nodeId(`n${at}`), match, isActive: false })) ?? null;
   for (let applied = 1; applied < 2_000; applied++) {
     saver.onApplied("x".repeat(92));
@@ -241,4 +244,9 @@ test.each([
   { who: "a follower whose state has 299 chunks", matches: null, chunks: 299, after: 300 },
 ])("$who cuts a log of large commands after $after, and keeps the latest", async ({ matches, chunks, after }) => {
   expect(await firstCut(matches, chunks)).toEqual({ after, stay: 50 });
+});
+
+test("a follower that is sending its snapshot does not cut its log early", async () => {
+  expect(await firstCut(null, 0, 29_999)).toMatchObject({ after: 1_050 });
+  expect(await firstCut(null, 0, 30_000)).toMatchObject({ after: 100 });
 });

@@ -36,6 +36,9 @@ const SETTLE_MS = 100;
 /** After this time, the log usually refers to the last saved state as well, and no longer to an earlier one. */
 const RELEASED_MS = 500;
 
+/** After a chunk of its snapshot was sent, the log is not cut early for so many election timeouts: the transfer would begin again. */
+const SENDING_TIMES = 30;
+
 export class StateSaver {
   readonly #options: StateSaverOptions;
   readonly #compaction: Compaction;
@@ -57,6 +60,8 @@ export class StateSaver {
   /** Chunks of an arriving snapshot that are not being written yet. */
   #arrived: Plain[] = [];
   #isStoringArrived = false;
+  /** When a chunk of this member's snapshot was last sent. */
+  #chunkSentAt = -Infinity;
 
   constructor(options: StateSaverOptions) {
     this.#options = options;
@@ -96,6 +101,11 @@ export class StateSaver {
     if (!this.#isStoringArrived) this.#storeArrived();
   }
 
+  /** With some protocols a member that does not lead sends snapshots too, and does not know what their receivers lack. */
+  onChunkSent(): void {
+    this.#chunkSentAt = this.#options.clock.now();
+  }
+
   /** Called after each turn of the protocol. */
   onTurn(committed: number): void {
     const now = this.#options.clock.now();
@@ -121,10 +131,13 @@ export class StateSaver {
 
   /** The saved state that should replace the beginning of the log now, or null. `followers` is null if no member asks this one for entries. */
   cut(followers: readonly Follower[] | null): Checkpoint | null {
-    const needed = this.#lagging.neededAfter(followers, this.#options.clock.now());
+    const { clock, electionMs } = this.#options;
+    const now = clock.now();
+    const needed = this.#lagging.neededAfter(followers, now);
     // Also those that are down count here: they may be back before the log has its full length.
     const shared = (followers ?? []).reduce((least, { match }) => Math.min(least, match), Infinity);
-    return this.#compaction.next(needed, followers?.length === 0, shared);
+    const isSending = now - this.#chunkSentAt < SENDING_TIMES * electionMs;
+    return this.#compaction.next(needed, followers?.length === 0, isSending ? 0 : shared);
   }
 
   /** Saves the present state, if it is time. `followers` is as for `cut`, and `stateBytes` is the size of all its pages. */
