@@ -234,8 +234,8 @@ test("steps of nodes are not judged again because a refinement reads what they c
       },
     }),
   );
-  // Each of the three steps once, and again to check that the property is pure.
-  expect([verdict, calls]).toEqual(["holds", 6]);
+  // Each of the three steps once, again to check that the property is pure, and a third time to find misspelt fields.
+  expect([verdict, calls]).toEqual(["holds", 9]);
 });
 
 /** Fires its timer once. */
