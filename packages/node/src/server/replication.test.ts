@@ -10,6 +10,7 @@ import { sentChunk, storeMachine } from "../store/index.ts";
 import { after } from "../store/testing/run.ts";
 import type { ClientCommand, PutOp, StoreResult } from "../store/types.ts";
 import { ReplicatedStore } from "./replication.ts";
+import { QUIET_LISTENER } from "./testing/quiet-listener.ts";
 
 const self = nodeId("00000000000000a1");
 const setup = {
@@ -90,22 +91,7 @@ function open({
     clock,
     random: () => 0,
     spans: null,
-    listener: {
-      onApplied: nothing,
-      onCompacted: nothing,
-      onFounded: nothing,
-      onRefused,
-      onTurn: nothing,
-      onSlowApply: nothing,
-      onApplyFailed: nothing,
-      onFlush: nothing,
-      onPause: nothing,
-      onHung: nothing,
-      onUnknown: nothing,
-      onFailure: (error) => {
-        throw error;
-      },
-    },
+    listener: { ...QUIET_LISTENER, onRefused },
   });
 }
 

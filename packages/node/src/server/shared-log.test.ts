@@ -9,9 +9,9 @@ import { FakeClock } from "../shell/fake-clock.ts";
 import { put } from "../store/testing/requests.ts";
 import { ReplicatedStore } from "./replication.ts";
 import { StateSaver } from "./state-saver.ts";
+import { QUIET_LISTENER } from "./testing/quiet-listener.ts";
 
 const voters = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
-const nothing = (): void => undefined;
 const done = (): Promise<void> => Promise.resolve();
 
 /** How many members have cut their log after so many commands, 300 of which fill it. The third gets no messages for the first `missed`. */
@@ -62,20 +62,7 @@ async function cutting(commands: number, missed: number): Promise<number> {
       clock,
       random: () => 0,
       spans: null,
-      listener: {
-        onApplied: nothing,
-        onCompacted: nothing,
-        onFounded: nothing,
-        onRefused: nothing,
-        onTurn: nothing,
-        onSlowApply: nothing,
-        onApplyFailed: nothing,
-        onFlush: nothing,
-        onPause: nothing,
-        onHung: nothing,
-        onUnknown: nothing,
-        onFailure: (error) => expect.unreachable(String(error)),
-      },
+      listener: QUIET_LISTENER,
     });
     stores.set(self, store);
   }

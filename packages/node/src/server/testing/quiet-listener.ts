@@ -1,0 +1,21 @@
+import type { ReplicationListener } from "../replication-listener.ts";
+
+const nothing = (): void => undefined;
+
+/** A listener for tests. It ignores everything except a failure, which it throws. */
+export const QUIET_LISTENER: ReplicationListener = {
+  onApplied: nothing,
+  onCompacted: nothing,
+  onFounded: nothing,
+  onRefused: nothing,
+  onTurn: nothing,
+  onSlowApply: nothing,
+  onApplyFailed: nothing,
+  onFlush: nothing,
+  onPause: nothing,
+  onHung: nothing,
+  onUnknown: nothing,
+  onFailure: (error) => {
+    throw error;
+  },
+};
