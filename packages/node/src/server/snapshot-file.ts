@@ -11,6 +11,7 @@
  */
 
 import { createHash } from "node:crypto";
+import { setImmediate as turn } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import type { Plain } from "@quorate/core";
 import { encode } from "../codec.ts";
@@ -23,6 +24,9 @@ export const MAGIC: Buffer = Buffer.from("quorate-snapshot/1\n");
 export const FRAME_BYTES = 8;
 export const HASH_BYTES = 32;
 export const BLOCK_BYTES = 512;
+
+/** Pages are sent in pieces of this size, since each write to a socket costs about as much as the work on one page. */
+const PIECE_BYTES = 256 * 1024;
 
 /** A snapshot's header: its cluster, and its position in the order. */
 export type SnapshotHeader = {
@@ -60,25 +64,32 @@ export function snapshotFile(
 
 async function* pieces(bodies: readonly Plain[], padding: number): AsyncGenerator<Uint8Array> {
   const hash = createHash("sha256");
-  hash.update(MAGIC);
-  yield MAGIC;
-  for (const body of bodies) {
-    const piece = frame(body);
-    hash.update(piece);
-    yield piece;
-    // Encoding a large store must not delay the member's heartbeats.
-    await new Promise((resolve) => setImmediate(resolve));
+  for (const part of [[MAGIC], framesOf(bodies), [Buffer.alloc(padding)]]) {
+    for (const piece of part) {
+      hash.update(piece);
+      yield piece;
+      // Encoding a large store must not delay the member's heartbeats.
+      await turn();
+    }
   }
-  const zeros = Buffer.alloc(padding);
-  hash.update(zeros);
-  yield zeros;
   yield hash.digest();
 }
 
-function frame(value: Plain): Buffer {
-  const body = encodedOf(value);
-  const head = Buffer.alloc(FRAME_BYTES);
-  head.writeUInt32BE(body.length, 0);
-  head.writeUInt32BE(crc32(body), 4);
-  return Buffer.concat([head, body]);
+/** The frames of these values, several in each piece. */
+function* framesOf(bodies: readonly Plain[]): Generator<Uint8Array> {
+  let piece = Buffer.allocUnsafe(PIECE_BYTES);
+  let filled = 0;
+  for (const value of bodies) {
+    const body = encodedOf(value);
+    const bytes = FRAME_BYTES + body.length;
+    const full = filled + bytes > piece.length ? piece.subarray(0, filled) : null;
+    if (full !== null) [piece, filled] = [Buffer.allocUnsafe(Math.max(PIECE_BYTES, bytes)), 0];
+    piece.writeUInt32BE(body.length, filled);
+    piece.writeUInt32BE(crc32(body), filled + 4);
+    piece.set(body, filled + FRAME_BYTES);
+    filled += bytes;
+    // Not earlier: the body is only valid until another page is read.
+    if (full !== null) yield full;
+  }
+  yield piece.subarray(0, filled);
 }
