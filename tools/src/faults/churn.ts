@@ -7,7 +7,7 @@ import type { EtcdClient } from "./client.ts";
 import { EndedError } from "./member-process.ts";
 import type { Ending } from "./member-process.ts";
 import type { Fault } from "./schedule.ts";
-import { apiId, demandExit, eventually, leaderSeenBy, memberOf, wait } from "./stage.ts";
+import { apiId, demandExit, eventually, killAll, leaderSeenBy, memberOf, wait } from "./stage.ts";
 import type { Exit, Stage } from "./stage.ts";
 
 /** How a removed member exits: see the exit codes in the README of packages/node. */
@@ -41,7 +41,10 @@ export async function changeMembers(
 /** A member that comes back with an empty disk may have promised anything, so the others must refuse it. */
 async function returnWithoutData(stage: Stage, name: string): Promise<void> {
   const { cluster, note, complain } = stage;
+  // A leader that has stayed would remember what the member had acknowledged, and find the loss by that alone.
+  await killAll(stage);
   note(`  ${name} comes back with an empty disk`);
+  cluster.updateFlags(name);
   const ending = await endOfStart(stage, name);
   if (ending !== null) demandExit(stage, name, ending, [FORGETFUL], "membership");
   else complain(`${name} has lost its disk, and takes part again under its old id`, "membership");

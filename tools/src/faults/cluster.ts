@@ -131,13 +131,16 @@ export class Cluster {
   async prepareJoining(): Promise<{ readonly name: string; readonly url: string }> {
     const name = `m${this.#everyName.size + 1}`;
     const ports = await portsOfMember();
-    const others = [...this.#members.values()].map(({ options }) => ({
-      name: options.name,
-      peerUrls: options.advertisePeerUrls,
-    }));
-    const initialCluster = [...others, { name, peerUrls: [urlOf(ports.gate)] }];
+    const initialCluster = [...this.#list, { name, peerUrls: [urlOf(ports.gate)] }];
     await this.#prepare(name, ports, { initialCluster, initialClusterState: "existing" });
     return { name, url: urlOf(ports.gate) };
+  }
+
+  /** If all others that a member's flags name were replaced, gives it flags that name those of today. Only its data knew them. */
+  updateFlags(name: string): void {
+    const member = this.#member(name);
+    if (member.options.initialCluster.some((other) => other.name !== name && this.has(other.name))) return;
+    member.options = { ...member.options, initialCluster: this.#list, initialClusterState: "existing" };
   }
 
   /** Removes `old` for ever, and puts `successor` in its place. */
@@ -201,6 +204,13 @@ export class Cluster {
     } finally {
       client.close();
     }
+  }
+
+  get #list(): NodeOptions["initialCluster"] {
+    return [...this.#members.values()].map(({ options }) => ({
+      name: options.name,
+      peerUrls: options.advertisePeerUrls,
+    }));
   }
 
   #recordingFile(name: string): string {

@@ -6,7 +6,7 @@ import { fillDisk } from "./full-disk.ts";
 import { narrowLine } from "./narrow.ts";
 import { losePower } from "./power/lose-power.ts";
 import type { Fault } from "./schedule.ts";
-import { apiId, leaderOf, memberOf, wait } from "./stage.ts";
+import { apiId, killAll, leaderOf, memberOf, wait } from "./stage.ts";
 import type { Stage } from "./stage.ts";
 
 type Of<Type extends Fault["type"]> = Extract<Fault, { readonly type: Type }>;
@@ -53,13 +53,6 @@ async function kill(stage: Stage, { whom, ms }: Of<"kill">): Promise<void> {
   await stage.cluster.kill(name);
   await wait(ms);
   await stage.cluster.start(name);
-}
-
-async function killAll({ cluster, note }: Stage): Promise<void> {
-  const names = cluster.running;
-  note(`kill -9 ${names.join(", ")}`);
-  await Promise.all(names.map((name) => cluster.kill(name)));
-  await Promise.all(names.map((name) => cluster.start(name)));
 }
 
 async function pause(stage: Stage, { whom, ms }: Of<"pause">): Promise<void> {

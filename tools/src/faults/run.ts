@@ -35,7 +35,7 @@ export type RunOptions = {
   readonly size: number;
   readonly protocol: string;
   readonly seconds: number;
-  /** Whether the run takes longer if some kind of fault has not happened by then. */
+  /** Whether the run takes longer if some kind of fault, or a fault of the script, has not happened by then. */
   readonly isWhole: boolean;
   readonly clients: number;
   readonly keys: number;
@@ -175,9 +175,10 @@ class Run {
   }
 
   get #isOver(): boolean {
-    const { plants, isWhole } = this.#options;
+    const { plants, isWhole, script } = this.#options;
     const isTimeOver = performance.now() >= this.#end;
-    if (this.#missed.length > 0 && isWhole) return plants.length === 0 && this.#violations.length >= VIOLATIONS_MAX;
+    const isLacking = this.#missed.length > 0 || this.#faults.length < script.length;
+    if (isLacking && isWhole) return plants.length === 0 && this.#violations.length >= VIOLATIONS_MAX;
     if (plants.length === 0) return isTimeOver || this.#violations.length >= VIOLATIONS_MAX;
     // Otherwise another round may show the bugs that are left.
     const isFound = plants.every((plant) => this.#hasFound(plant) || FOUND_AT_END.includes(plant.judge));

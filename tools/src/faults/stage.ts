@@ -42,6 +42,14 @@ export async function eventually<T>(what: () => Promise<T>): Promise<T> {
   }
 }
 
+/** Kills all members that run, and starts them again. */
+export async function killAll({ cluster, note }: Stage): Promise<void> {
+  const names = cluster.running;
+  note(`kill -9 ${names.join(", ")}`);
+  await Promise.all(names.map((name) => cluster.kill(name)));
+  await Promise.all(names.map((name) => cluster.start(name)));
+}
+
 /** The member at a place, or the leader. */
 export async function memberOf({ cluster }: Stage, whom: Whom): Promise<string> {
   if (whom !== "leader") return cluster.at(whom);
