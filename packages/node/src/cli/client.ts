@@ -44,6 +44,13 @@ export class UnreachableError extends ElsewhereError {
 /** The member has no leader. */
 export class NoLeaderError extends UserError {}
 
+/** The member has an empty data directory, and no leader to fill it. */
+export class NoDataError extends ElsewhereError {
+  constructor(endpoint: string) {
+    super(EXIT.unavailable, `${endpoint} has no data yet, and no leader: name another member with --endpoints.`);
+  }
+}
+
 /** The member is a learner, which refuses some calls. */
 class LearnerError extends ElsewhereError {
   constructor(endpoint: string) {

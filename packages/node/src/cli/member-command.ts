@@ -5,14 +5,15 @@ import { ElsewhereError, withAnyMember, withMember } from "./client.ts";
 import type { Connection, MemberClient } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
-import { memberAdd, memberList, memberPromote, memberRemove, memberUpdate, moveLeader } from "./messages.ts";
+import { listMembers } from "./member-list.ts";
+import { memberAdd, memberPromote, memberRemove, memberUpdate, moveLeader } from "./messages.ts";
 import type { MemberRow } from "./messages.ts";
 import { nextCommand, quoted } from "./next-command.ts";
 import { findMembers, isLeader } from "./status-command.ts";
 import { table } from "./table.ts";
 
 export async function memberListCommand(connection: Connection, isJson: boolean): Promise<ExitCode> {
-  const { members } = await withAnyMember(connection, (member) => member.call(memberList()));
+  const { members } = await withAnyMember(connection, listMembers);
   if (isJson) {
     print(
       JSON.stringify(
@@ -66,7 +67,7 @@ async function withHolder(
     connection,
   }: { readonly name: string; readonly urls: readonly string[]; readonly connection: Connection },
 ): Promise<UserError> {
-  const members = await client.call(memberList()).then(
+  const members = await listMembers(client).then(
     (list) => list.members,
     () => [],
   );
@@ -167,7 +168,7 @@ async function change(
 ): Promise<ExitCode> {
   print(
     await withAnyMember(connection, async (client) => {
-      const { members } = await client.call(memberList());
+      const { members } = await listMembers(client);
       return await how(client, memberCalled(word, members));
     }),
   );

@@ -12,7 +12,7 @@ export type MemberRow = {
   readonly isLearner: boolean;
 };
 type Header = { readonly cluster_id: string; readonly member_id: string };
-type MemberList = { readonly header: Header; readonly members: readonly MemberRow[] };
+export type MemberList = { readonly header: Header; readonly members: readonly MemberRow[] };
 type MemberAdded = MemberList & { readonly member: MemberRow };
 export type StatusRow = {
   readonly header: Header;

@@ -18,6 +18,7 @@ test("clients that trust the self-signed certificate can connect", async () => {
   const endpoint = clients[0] ?? "";
   expect(endpoint).toMatch(/^https:/);
   const cacert = ["--cacert", workplace.path("tls/fixtures/client/cert.pem")];
+  await member.says(/"msg":"a member leads"/);
   const trusted = await workplace.quorate("member", "list", "--endpoints", endpoint, ...cacert);
   expect([trusted.code, trusted.stderr]).toEqual([EXIT.ok, ""]);
   const strange = await workplace.quorate("member", "list", "--endpoints", endpoint, "--dial-timeout", "1s");

@@ -5,7 +5,7 @@ import { existsSync, rmSync } from "node:fs";
 import { link, open, rename, rm } from "node:fs/promises";
 import { constants } from "node:os";
 import { keyCountOf } from "../store/index.ts";
-import { ElsewhereError, NoLeaderError, withAnyMember } from "./client.ts";
+import { NoDataError, NoLeaderError, withAnyMember } from "./client.ts";
 import type { Connection } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
@@ -30,9 +30,7 @@ export async function snapshotSaveCommand(connection: Connection, file: string):
       await nameIt(partial, file);
     } catch (error) {
       // A member with data needs no leader for this.
-      if (!(error instanceof NoLeaderError)) throw error;
-      const text = `${member.endpoint} has no data yet, and no leader: name another member with --endpoints.`;
-      throw new ElsewhereError(EXIT.unavailable, text);
+      throw error instanceof NoLeaderError ? new NoDataError(member.endpoint) : error;
     } finally {
       await rm(partial, { force: true });
       process.off("SIGINT", onSignal).off("SIGTERM", onSignal);

@@ -1,6 +1,7 @@
 /** `quorate status`: show the state of each member. */
 
-import { memberList, memberStatus, NO_ID } from "./messages.ts";
+import { listMembers } from "./member-list.ts";
+import { memberStatus, NO_ID } from "./messages.ts";
 import type { MemberRow, StatusRow } from "./messages.ts";
 import { UnreachableError, withAnyMember, withMember } from "./client.ts";
 import type { Connection } from "./client.ts";
@@ -24,7 +25,7 @@ export async function statusCommand(connection: Connection, isJson: boolean): Pr
 
 /** All members in the list of the first endpoint that answers, each with its own status. */
 export async function findMembers(connection: Connection): Promise<readonly Found[]> {
-  const { members } = await withAnyMember(connection, (member) => member.call(memberList()));
+  const { members } = await withAnyMember(connection, listMembers);
   return await Promise.all(members.map((member) => ask(member, connection)));
 }
 
