@@ -4,7 +4,15 @@ import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
 import { openAdmission } from "./admission/open.ts";
-import { demandFirst, demandOwn, demandProtocol, demandWelcome, recordOf, warnOfMove } from "./admission/prepare.ts";
+import {
+  demandFirst,
+  demandOwn,
+  demandProtocol,
+  demandWelcome,
+  recordOf,
+  warnIfAlone,
+  warnOfMove,
+} from "./admission/prepare.ts";
 import type { AdmissionRecord } from "./admission/record.ts";
 import { openApi } from "./api/index.ts";
 import type { Api, ApiMetrics, WatchFigures } from "./api/index.ts";
@@ -294,6 +302,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     warnOfMove(options, identity, membersOf(started.store()), log);
     const isUpgrading = (): boolean => !admission.hasMet(membersOf(started.store()).map(({ id }) => id));
     await started.ready;
+    warnIfAlone(options, identity, given.admission, membersOf(started.store()), log);
     api = await openApi({
       backend: started,
       listen: options.listenClientUrls.map(addressOf),

@@ -23,7 +23,8 @@ export function openAdmission(given: {
   if (record.standing !== "admitted") {
     const text = "the data directory is new: this member takes part once enough of the others have noted that";
     log.info({ dataDir }, text);
-    if (namesOtherFounders(options, identity)) {
+    // An only founder takes part at once, so its directory must not be deleted later: `warnIfAlone` has the advice for it.
+    if (identity.bootstrap.length > 1 && namesOtherFounders(options, identity)) {
       const remedy = record.source === "" ? "delete it" : "delete it, restore the snapshot again with these flags";
       const founders = identity.members.map(({ name, peerUrls }) => `${name}=${peerUrls.join(",")}`).join(",");
       log.warn(

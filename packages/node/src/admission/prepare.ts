@@ -101,6 +101,27 @@ export function warnOfMove(
   );
 }
 
+/** Tells the user if this member has begun a cluster alone and is still alone, although its flags name others. */
+export function warnIfAlone(
+  { name, initialCluster }: Pick<NodeOptions, "name" | "initialCluster">,
+  { bootstrap }: Identity,
+  { source }: AdmissionRecord,
+  listed: readonly Member[],
+  log: Pick<PeerLog, "warn">,
+): void {
+  if (bootstrap.length !== 1 || listed.length > 1 || initialCluster.length <= 1) return;
+  const together =
+    source === ""
+      ? ""
+      : ". If all were to be restored together, stop this member before clients write, and restore all with --initial-cluster: " +
+        "writes since the snapshot are lost then";
+  log.warn(
+    { others: initialCluster.map((member) => member.name).filter((other) => other !== name) },
+    "this member serves as a cluster of its own, apart from the others that --initial-cluster names, since its data directory " +
+      `was made for it alone. Add them with quorate member add, and start them with empty directories${together}`,
+  );
+}
+
 /**
  * Asks the other members whether they would refuse this directory, so that a mistake is reported at once. Members that can't be
  * reached are asked later; until then the directory does not take part.
