@@ -3,16 +3,11 @@ import { isEqual } from "../values/equal.ts";
 import { atAnotherTime, differenceText } from "../values/clock.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import { attempt, firstDifference, ImpureError, noteCall, ON_IDENTITY, ON_ORDER, Restart } from "../values/purity.ts";
+import { CallSample } from "./call-sample.ts";
 import { ABSENT } from "./pair-map.ts";
 import { OrderError, ReadTree } from "./read-tree.ts";
 import type { Read } from "./reads.ts";
 import type { Given, Guide, Log, Recorder } from "./recorder.ts";
-
-/** The first so many calls are made twice, and later one of so many. The second call gets copies, see `copyOf`. */
-const TWICE_FIRST = 64;
-const TWICE_EVERY = 256;
-/** As many first calls, and later one of so many, are made once more to see which fields they look for. That is slow. */
-const WATCHED_EVERY = 16 * TWICE_EVERY;
 
 /** After so many calls, a function whose results are found in the cache less than half of the time is no longer cached. */
 const WORTH_REMEMBERING = 4096;
@@ -56,6 +51,7 @@ export class Tracked<R, Kept = R> {
   /** The number of evaluations that called the function. */
   #learnt = 0;
   #remembers = true;
+  readonly #sample = new CallSample();
 
   /**
    * @param call calls the function on the view of the current state
@@ -105,8 +101,6 @@ export class Tracked<R, Kept = R> {
 
   /** Calls the function, often twice, and adds its reads to the tree. */
   #learn(): Kept {
-    const isTwice = this.#learnt < TWICE_FIRST || this.#learnt % TWICE_EVERY === 0;
-    const isWatched = this.#learnt < TWICE_FIRST || this.#learnt % WATCHED_EVERY === 0;
     this.#learnt++;
     for (;;) {
       try {
@@ -114,8 +108,9 @@ export class Tracked<R, Kept = R> {
         this.#lastParts = 0;
         for (const { read } of first.log) this.#lastParts |= read.part;
         this.#parts |= this.#lastParts;
-        if (isTwice) this.#compare(first);
-        if (isWatched && this.#recorder.isWorthWatching) this.#watch();
+        this.#sample.count(`${this.#lastParts} ${first.log.length} ${formOf(first.result)}`);
+        if (this.#sample.isTwice) this.#compare(first);
+        if (this.#sample.isWatched && this.#recorder.isWorthWatching) this.#watch();
         const result = attempt(this.name, [], () => this.#keep(first.result));
         if (this.#remembers) this.#insert(first.log, result);
         return result;
@@ -244,6 +239,13 @@ class LogGuide implements Guide {
   follow(): void {
     this.#next++;
   }
+}
+
+/** What tells the branches of a function apart in its result: true or false, or the variables that an action changes. */
+function formOf(result: unknown): string {
+  if (!Array.isArray(result)) return result === true ? "true" : "";
+  const last: unknown = result.at(-1);
+  return typeof last === "object" && last !== null ? Object.keys(last).join() : "";
 }
 
 function areSameCalls(first: Call<unknown>, second: Call<unknown>): boolean {
