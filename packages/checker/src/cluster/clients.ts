@@ -6,6 +6,7 @@ import { Table } from "../engine/table.ts";
 import type { Hasher } from "../values/hash.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Outcomes } from "./outcomes.ts";
+import { unknownNodeText } from "./unknown-node.ts";
 
 export class Clients {
   /** By client: the number of requests made so far, as values of its slot. */
@@ -25,9 +26,7 @@ export class Clients {
       to.map((id) => {
         const node = outcomes.nodeIndex(id);
         if (node !== ABSENT) return node;
-        throw new RangeError(
-          `Client ${name} names ${id}, which is not one of the nodes ${Object.keys(nodes).join(", ")}.`,
-        );
+        throw new RangeError(`Client ${name} names ${unknownNodeText(id, Object.keys(nodes))}`);
       }),
     );
     this.#requests = entries.map(([, { requests }]) =>

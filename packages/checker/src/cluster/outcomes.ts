@@ -10,7 +10,7 @@ import { encode, faultOf, NotPlainError } from "../values/encode.ts";
 import { deepFreeze } from "../values/freeze.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { Hasher } from "../values/hash.ts";
-import { didYouMean } from "@quorate/core/words";
+import { unknownNodeText } from "./unknown-node.ts";
 import { callTwice, internChecked, lastCall } from "../values/purity.ts";
 import { networkOf } from "./cluster.ts";
 import type { Cluster, Envelope, Network, NodeEvent } from "./cluster.ts";
@@ -299,9 +299,7 @@ export class Outcomes {
   /** @throws RangeError if an effect sends to a node that does not exist */
   #checkReceiver(effect: Effect<Signature>): void {
     if (effect.type !== "send" || this.#nodes.has(effect.to)) return;
-    const nodes = [...this.#nodes.keys()];
-    const near = didYouMean(String(effect.to), nodes);
-    throw new RangeError(`it sends to ${effect.to}, which is not one of the nodes ${nodes.join(", ")}.${near}`);
+    throw new RangeError(`it sends to ${unknownNodeText(effect.to, [...this.#nodes.keys()])}`);
   }
 
   /** The id of a message, with its sender and receiver. */

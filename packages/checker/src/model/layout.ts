@@ -87,7 +87,10 @@ export class Layout {
   /** A function variable's slot for a key. */
   slotOf(place: Extract<Place, { kind: "function" }>, key: string): number {
     const index = place.keys.indexOf(key);
-    if (index < 0) throw new RangeError(`${place.name} has no key ${key}; its keys are ${place.keys.join(", ")}`);
-    return place.slot + index;
+    if (index >= 0) return place.slot + index;
+    if (place.keys.map(String).includes(key)) {
+      throw new TypeError(`the keys of ${place.name} have to be texts: write "${key}" in place of ${key}`);
+    }
+    throw new RangeError(`${place.name} has no key ${key}; its keys are ${place.keys.join(", ")}`);
   }
 }
