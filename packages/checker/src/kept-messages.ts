@@ -50,7 +50,7 @@ export async function judgeAgain(
   // The violation is the result.
   if (result.properties.some(({ verdict }) => verdict === "violated")) return marked(result, []);
   // A property that reads messages may expect them to stay.
-  if (readsMessages(system)) return { ...marked(result, []), readsMessages: true };
+  if (result.readsMessages === true || readsMessages(system)) return { ...marked(result, []), readsMessages: true };
 
   const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {}, valency: {} };
   const network = { ...options.network, consumes: true };
@@ -76,7 +76,8 @@ function isInDoubt({ kind, verdict }: PropertyResult): boolean {
   return verdict === "holds" && AFFECTED.has(kind);
 }
 
-function readsMessages({ quiescent, runs }: System): boolean {
+/** Whether a property that is judged again has read the messages in this process. */
+export function readsMessages({ quiescent, runs }: System): boolean {
   const ofRuns = runs.flatMap((property) =>
     property.kind === "valency" ? [] : [property.goal, property.when ?? []].flat(),
   );

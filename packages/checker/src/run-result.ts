@@ -14,6 +14,7 @@ import type { Variety } from "./report/variety.ts";
 import type { Trace } from "./trace/trace.ts";
 import { enterLastStep, traceOf } from "./trace/trace.ts";
 import type { ValencyFindings } from "./valency/result.ts";
+import type { OrdersOfPart } from "./workers/compared-orders.ts";
 import type { FieldsSeen } from "./values/missing-fields.ts";
 
 /** A run's progress. */
@@ -68,6 +69,8 @@ export interface RunResult extends Progress {
   readonly missingFields?: readonly string[];
   /** Only in the result of one of several searches: from these, `missingFields` is found for all together. */
   readonly fieldsSeen?: FieldsSeen;
+  /** Only there too, and only if a function depends on the order of fields. */
+  readonly fieldOrders?: OrdersOfPart;
   /** Set if the second search was left out, since a property has read the messages. One of several searches may not notice that. */
   readonly readsMessages?: true;
   /** Why the disk took no more states, if that ended the run. */
@@ -79,6 +82,8 @@ export interface RunResult extends Progress {
     readonly trace: Trace;
     /** Set if a property fails only where deliveries consume their messages. The trace is then not one of this model. */
     readonly isOfSecondSearch?: true;
+    /** Set if only the values of several threads together show it. The trace is then empty. */
+    readonly isAmongThreads?: true;
   } | null;
   /** TLC's two estimates of the probability that two states had the same fingerprint. */
   readonly collisionProbability: { readonly optimistic: number; readonly actual: number };

@@ -32,6 +32,7 @@ import { symmetryReduction } from "./symmetry/index.ts";
 import type { SymmetryReduction } from "./symmetry/index.ts";
 import { NotPlainError } from "./values/encode.ts";
 import { lastCall } from "./values/purity.ts";
+import { ordersOf } from "./workers/compared-orders.ts";
 import { SharedSearch } from "./workers/share.ts";
 import type { Share } from "./workers/share.ts";
 
@@ -132,7 +133,8 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   };
   let explorer = reduction?.begin() ?? new Explorer(explored, own, !isAlone);
   const disk = diskPlace === undefined ? null : new DiskSearch(explorer, diskPlace, limits.statesMax);
-  const shared = share === undefined ? null : new SharedSearch(explorer, share, limits.statesExpected);
+  const shared =
+    share === undefined ? null : new SharedSearch(explorer, share, limits.statesExpected, system.fieldOrders);
   const checkpoints =
     checkpoint === undefined ? null : withCheckpoint(() => new Checkpoints(checkpoint, explored, explorer));
   const progress = (): Progress => {
@@ -234,6 +236,8 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const result: RunResult = {
     ...found,
     ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),
+    ...(shared?.comparesOrders === true && system.fieldOrders ? { fieldOrders: ordersOf(system.fieldOrders) } : {}),
+    ...(checkpoints?.hadReadMessages === true ? { readsMessages: true } : {}),
     ...(checkpoints !== null && wasOnDisk ? { notSaved: "a search on the disk is not saved" } : {}),
     ...(found.limit === "disk" ? { notStored: disk?.failure ?? "" } : {}),
     ...(disk !== null && disk.faults.length > 0 ? { fileFaults: disk.faults } : {}),

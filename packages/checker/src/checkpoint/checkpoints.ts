@@ -8,7 +8,10 @@ import { dirname } from "node:path";
 import { errorText } from "@quorate/core/words";
 import type { Explorer, SavedSearch } from "../engine/explorer.ts";
 import type { System } from "../engine/system.ts";
+import { readsMessages } from "../kept-messages.ts";
+import type { OrdersSeen } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
+import { ImpureError } from "../values/purity.ts";
 import { readArrays, writeArrays } from "./file.ts";
 import { makeFolder, removeFiles } from "../folders.ts";
 
@@ -34,6 +37,8 @@ interface Head {
   readonly identity: Identity;
   readonly memory: unknown;
   readonly missingFields?: ReturnType<MissingFields["save"]>;
+  readonly fieldOrders?: OrdersSeen | undefined;
+  readonly hasReadMessages?: boolean;
   readonly search: Omit<SavedSearch, "arrays">;
   readonly seconds: number;
 }
@@ -44,6 +49,8 @@ export class Checkpoints {
   readonly #explorer: Explorer;
   /** The time that the search took in earlier processes, in seconds. */
   secondsBefore = 0;
+  /** Whether a property of the ends of runs has read the messages in those processes, see `judgeAgain`. */
+  hadReadMessages = false;
   #saveMilliseconds = 0;
   #savedAt = Number.NEGATIVE_INFINITY;
   readonly #started = performance.now();
@@ -102,6 +109,8 @@ export class Checkpoints {
       identity: this.#place.identity,
       memory: this.#system.memory?.save(),
       missingFields: this.#system.missingFields?.save() ?? [],
+      fieldOrders: this.#system.fieldOrders?.save(),
+      hasReadMessages: this.hadReadMessages || readsMessages(this.#system),
       search,
       seconds: this.secondsBefore + (now - this.#started) / 1000,
     };
@@ -118,9 +127,12 @@ export class Checkpoints {
       if (error instanceof CheckpointError) throw error;
       throw new CheckpointError(`${file} is not a checkpoint: ${errorText(error)}; name another file`);
     }
-    const { memory, missingFields = [], search, seconds } = read.head;
+    const { memory, missingFields = [], fieldOrders, hasReadMessages = false, search, seconds } = read.head;
     this.#system.memory?.load(memory);
     this.#system.missingFields?.load(missingFields);
+    const { isVarying = false, dependent = null } = fieldOrders ?? {};
+    this.#system.fieldOrders?.load(isVarying, dependent === null ? null : ImpureError.of(dependent));
+    this.hadReadMessages = hasReadMessages;
     this.#explorer.load({ ...search, arrays: read.arrays });
     this.secondsBefore = seconds;
   }

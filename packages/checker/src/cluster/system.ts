@@ -27,6 +27,7 @@ import type {
 } from "../engine/system.ts";
 import type { Table } from "../engine/table.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
+import type { FieldOrders } from "../values/field-orders.ts";
 import type { Hasher } from "../values/hash.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { callTwice, internResult } from "../values/purity.ts";
@@ -329,6 +330,10 @@ export class ClusterSystem implements System, ClusterLayout {
 
   get parts(): readonly Part[] {
     return partsOf(this);
+  }
+
+  get fieldOrders(): FieldOrders {
+    return this.#hasher.fieldOrders;
   }
 
   get missingFields(): MissingFields | null {

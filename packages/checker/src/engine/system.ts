@@ -6,6 +6,7 @@
  */
 
 import type { Plain } from "@quorate/core";
+import type { FieldOrders } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { Cursor } from "./frontier.ts";
@@ -176,6 +177,8 @@ export interface System {
   readonly parts: readonly Part[];
   /** The missing fields that functions have read, if the report needs them. */
   readonly missingFields?: MissingFields | null;
+  /** What is known about the order of fields in its values. */
+  readonly fieldOrders?: FieldOrders;
   /** Absent if a search of this system can't be continued by another process. */
   readonly memory?: SystemMemory;
   /** The state at `cursor`, for reports. */

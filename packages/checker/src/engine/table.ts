@@ -44,6 +44,7 @@ export class Table<T> {
     hasher.hash(place);
     this.#placeLo = hasher.lo;
     this.#placeHi = hasher.hi;
+    hasher.fieldOrders.tables.push(this);
   }
 
   get size(): number {

@@ -28,6 +28,7 @@ import type { RefinementPredicate } from "../refinement/predicates.ts";
 import { SubjectError } from "../subject-error.ts";
 import { encode } from "../values/encode.ts";
 import { deepFreeze } from "../values/freeze.ts";
+import type { FieldOrders } from "../values/field-orders.ts";
 import { Hasher } from "../values/hash.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { callTwice, givenAtOnce, internResult, show } from "../values/purity.ts";
@@ -239,6 +240,10 @@ export class ModelSystem implements System {
 
   get parts(): readonly Part[] {
     return this.layout.parts;
+  }
+
+  get fieldOrders(): FieldOrders {
+    return this.#hasher.fieldOrders;
   }
 
   get missingFields(): MissingFields | null {

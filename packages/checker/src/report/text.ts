@@ -77,12 +77,13 @@ export function reportTrace(console: Console, result: Pick<RunResult, "propertie
     if (violated.misfit !== undefined) console.report(`\n${misfitText(violated.misfit)}\n`);
   }
   if (result.failure !== null) {
-    const { error, trace } = result.failure;
+    const { error, trace, isAmongThreads } = result.failure;
     if (trace.length > 0) {
       console.report("");
       reportSteps(console, trace);
     }
-    const when = trace.length === 0 ? "At the start, " : "After these steps, ";
+    const early = isAmongThreads === true ? "After steps that a run without --workers shows, " : "At the start, ";
+    const when = trace.length === 0 ? early : "After these steps, ";
     console.report(colors.red(`${colors.bold(when)}${error.message}`));
     for (const line of placesOf(error.cause)) console.report(line);
     console.report("");

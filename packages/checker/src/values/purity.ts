@@ -19,13 +19,20 @@ export class SpecError extends Error {
 
 export class ImpureError extends SpecError {
   override readonly name = "ImpureError";
+  readonly functionName: string;
   readonly what: string;
   readonly input: string;
 
   constructor(functionName: string, what: string, input: string) {
     super(`${functionName} is not pure: ${what}${onInput(input)}`);
+    this.functionName = functionName;
     this.what = what;
     this.input = input;
+  }
+
+  /** The error again, from its fields. */
+  static of({ functionName, what, input }: Pick<ImpureError, "functionName" | "what" | "input">): ImpureError {
+    return new ImpureError(functionName, what, input);
   }
 }
 

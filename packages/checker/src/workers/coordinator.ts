@@ -101,7 +101,8 @@ export class Coordinator {
     const distinct = compared.reduce((sum, report) => sum + report.distinct, 0);
     if (distinct >= this.#statesMax) return { type: "stop", limit: "max-states" };
     if (this.#isWholeLevel) {
-      if (distinct === this.#distinct) return { type: "end" };
+      const comparesOrders = compared.some(({ dependsOnOrder }) => dependsOnOrder === true);
+      if (distinct === this.#distinct) return { type: "end", ...(comparesOrders ? { comparesOrders } : {}) };
       this.#distinct = distinct;
     }
     const room = Math.max(1, Math.floor((this.#statesMax - distinct) / this.#parts));

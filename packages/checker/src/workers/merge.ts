@@ -3,6 +3,7 @@
 import { isComplete } from "../run.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 import { sentencesOf } from "../values/missing-fields.ts";
+import { faultAmong } from "./compared-orders.ts";
 
 export function mergeResults(results: readonly RunResult[]): RunResult {
   const sum = (count: (result: RunResult) => number): number =>
@@ -14,7 +15,9 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
   const isNeedless = ({ failure }: RunResult): boolean =>
     failure?.isOfSecondSearch === true && results.some(({ readsMessages }) => readsMessages === true);
   // If one search ended with a finding, the others were stopped for it.
-  const found = results.find((result) => result.limit === null && !isComplete(result) && !isNeedless(result));
+  const found =
+    results.find((result) => result.limit === null && !isComplete(result) && !isNeedless(result)) ??
+    failedByOrders(results);
   const stopped = results.find(({ limit }) => limit !== null);
   const isWhole = found === undefined && stopped === undefined;
   const properties = propertiesOf(results, found, isWhole);
@@ -57,6 +60,14 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     ...(stopped?.variety === undefined ? {} : { variety: stopped.variety }),
     ...(stopped?.pile === undefined ? {} : { pile: stopped.pile }),
   };
+}
+
+/** The failure that only the orders of fields in all searches together show, if any. No single path leads to it. */
+function failedByOrders(results: readonly RunResult[]): RunResult | undefined {
+  const error = faultAmong(results.flatMap(({ fieldOrders }) => fieldOrders ?? []));
+  const [first] = results;
+  if (error === null || first === undefined) return undefined;
+  return { ...first, verdict: "failed", failure: { error, trace: [], isAmongThreads: true } };
 }
 
 /** @param found the search that ended with a finding, if any */

@@ -5,6 +5,7 @@ import type { Explorer } from "../engine/explorer.ts";
 import type { LimitName } from "../engine/limits.ts";
 import type { FingerprintTables } from "../engine/visited-set.ts";
 import { SubjectError } from "../subject-error.ts";
+import type { FieldOrders } from "../values/field-orders.ts";
 
 const DIFFERENT =
   "its threads find other states, or find them in another order. Each thread loads the spec: remove what differs each " +
@@ -28,6 +29,8 @@ export type Report =
       readonly distinct: number;
       readonly tables: FingerprintTables;
       readonly isMemoryFull: boolean;
+      /** Whether it knows a function that depends on the order of fields. */
+      readonly dependsOnOrder?: boolean;
     };
 
 /** An order to a waiting search. */
@@ -45,8 +48,8 @@ export type Order =
       /** Whether all have finished the level. */
       readonly isNextLevel: boolean;
     }
-  /** All states were expanded. */
-  | { readonly type: "end" }
+  /** All states were expanded. If a function depends on the order of fields, the results have to show the orders. */
+  | { readonly type: "end"; readonly comparesOrders?: true }
   | { readonly type: "stop"; readonly limit: LimitName };
 
 /** The others, as far as a search needs to know them. */
@@ -70,14 +73,18 @@ export class SharedSearch {
   readonly #explorer: Explorer;
   readonly #share: Share;
   readonly #statesExpected: number;
+  readonly #fieldOrders: FieldOrders | undefined;
   #states: DividedSet | null = null;
   #isOver = false;
+  /** See the order `end`. */
+  comparesOrders = false;
 
   /** @param statesExpected the approximate number of all states, if known: from the division on, there is memory for them */
-  constructor(explorer: Explorer, share: Share, statesExpected = 0) {
+  constructor(explorer: Explorer, share: Share, statesExpected = 0, fieldOrders?: FieldOrders) {
     this.#explorer = explorer;
     this.#share = share;
     this.#statesExpected = statesExpected;
+    this.#fieldOrders = fieldOrders;
   }
 
   get isDivided(): boolean {
@@ -132,7 +139,8 @@ export class SharedSearch {
   async #goOn(states: DividedSet, isMemoryFull: boolean): Promise<void> {
     const explorer = this.#explorer;
     const { ownSize: distinct, ownTables: tables } = states;
-    const order = await this.#share.meet({ type: "compared", distinct, tables, isMemoryFull });
+    const dependsOnOrder = this.#fieldOrders?.hasDependent === true;
+    const order = await this.#share.meet({ type: "compared", distinct, tables, isMemoryFull, dependsOnOrder });
     explorer.takeBack(states);
     if (order.type === "go") {
       states.use(order.tables);
@@ -141,6 +149,7 @@ export class SharedSearch {
       return;
     }
     this.#isOver = true;
+    this.comparesOrders = order.type === "end" && order.comparesOrders === true;
     if (order.type === "stop") explorer.stop(order.limit);
     else explorer.finish();
   }
