@@ -82,7 +82,7 @@ export function reportTrace(console: Console, result: Pick<RunResult, "propertie
       console.report("");
       reportSteps(console, trace);
     }
-    const early = isAmongThreads === true ? "After steps that a run without --workers shows, " : "At the start, ";
+    const early = isAmongThreads === true ? "After some steps (shown without --workers), " : "At the start, ";
     const when = trace.length === 0 ? early : "After these steps, ";
     console.report(colors.red(`${colors.bold(when)}${error.message}`));
     for (const line of placesOf(error.cause)) console.report(line);

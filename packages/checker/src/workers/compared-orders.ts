@@ -1,7 +1,7 @@
 /** Compares the orders of fields that several searches have met, see `FieldOrders`. */
 
-import { crc32 } from "node:zlib";
 import type { FieldOrders, OrdersSeen } from "../values/field-orders.ts";
+import { Hasher } from "../values/hash.ts";
 import { ImpureError } from "../values/purity.ts";
 
 /** `orders` has three words for each value of a search: its fingerprint, and a hash of the order of its fields. */
@@ -13,10 +13,12 @@ export interface OrdersOfPart extends OrdersSeen {
 export function ordersOf(fieldOrders: FieldOrders): OrdersOfPart {
   const { tables } = fieldOrders;
   const orders = new Int32Array(3 * tables.reduce((sum, { values }) => sum + values.length, 0));
+  const hasher = new Hasher(0, false);
   let at = 0;
   for (const { values, lo, hi } of tables) {
     for (const [id, value] of values.entries()) {
-      orders.set([lo[id] as number, hi[id] as number, crc32(namesIn(value))], at);
+      hasher.hash(namesIn(value));
+      orders.set([lo[id] as number, hi[id] as number, hasher.lo], at);
       at += 3;
     }
   }
