@@ -87,6 +87,7 @@ export class MemberClient {
   readonly #connection: Connection;
   readonly #credentials: Credentials;
   readonly #client: Client;
+  #isClosed = false;
 
   constructor(endpoint: string, connection: Connection) {
     this.endpoint = endpoint.replace(/^https?:\/\//, "");
@@ -173,11 +174,12 @@ export class MemberClient {
   }
 
   close(): void {
+    this.#isClosed = true;
     this.#client.close();
   }
 
   async #unreachable(): Promise<UnreachableError> {
-    const reason = await reasonOf(this.endpoint, this.#credentials);
+    const reason = this.#isClosed ? "the connection was closed" : await reasonOf(this.endpoint, this.#credentials);
     return new UnreachableError(this.endpoint, reason ?? `no connection within ${this.#connection.dialMs} ms`);
   }
 

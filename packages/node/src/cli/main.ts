@@ -76,9 +76,13 @@ addClusterCommand(program, finish);
 
 addConnectionFlags(program.command("status").description("show the state of each member"))
   .option("--json", "print JSON")
-  .action(async (options: Json, command: Command) =>
-    finish(await (await import("./status-command.ts")).statusCommand(connectionOf(command), isJson(options))),
-  );
+  .action(async (options: Json, command: Command) => {
+    try {
+      finish(await (await import("./status-command.ts")).statusCommand(connectionOf(command), isJson(options)));
+    } finally {
+      exitAfterOutput();
+    }
+  });
 
 const member = program.command("member").description("list and change the members of the cluster");
 
@@ -216,6 +220,14 @@ type Json = { readonly json?: boolean };
 
 function isJson({ json = false }: Json): boolean {
   return json;
+}
+
+/** gRPC can't cancel an attempt to connect, which keeps the process running for minutes if that machine is off. */
+function exitAfterOutput(): void {
+  setInterval(() => {
+    const isWritten = process.stdout.writableLength + process.stderr.writableLength === 0;
+    if (isWritten && process.exitCode !== undefined) process.exit();
+  }, 1).unref();
 }
 
 function finish(code: ExitCode): void {

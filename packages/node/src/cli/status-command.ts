@@ -7,6 +7,7 @@ import { UnreachableError, withAnyMember, withMember } from "./client.ts";
 import type { Connection } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import { withClusters } from "./other-clusters.ts";
 import { readableSize, table } from "./table.ts";
 
 /** A member with its status, or the reason why there is none. */
@@ -18,15 +19,27 @@ export type Found = {
 };
 
 export async function statusCommand(connection: Connection, isJson: boolean): Promise<ExitCode> {
-  const found = await findMembers(connection);
+  const [{ clusterId, found }, clusters] = await withClusters(connection, () => findCluster(connection));
   process.stdout.write(isJson ? `${JSON.stringify(found.map(toJson), null, 2)}\n` : `${tableOf(found)}\n`);
+  for (const other of clusters.filter((one) => one.clusterId !== clusterId)) {
+    process.stderr.write(
+      `quorate: warning: ${other.endpoint} belongs to another cluster (${other.clusterId}) than the members shown ` +
+        `(${clusterId}). Check --endpoints, and the members' --initial-cluster.\n`,
+    );
+  }
   return found.every(({ status }) => status !== null) ? EXIT.ok : EXIT.unavailable;
 }
 
 /** All members in the list of the first endpoint that answers, each with its own status. */
 export async function findMembers(connection: Connection): Promise<readonly Found[]> {
-  const { members } = await withAnyMember(connection, listMembers);
-  return await Promise.all(members.map((member) => ask(member, connection)));
+  return (await findCluster(connection)).found;
+}
+
+async function findCluster(
+  connection: Connection,
+): Promise<{ readonly clusterId: string; readonly found: readonly Found[] }> {
+  const { header, members } = await withAnyMember(connection, listMembers);
+  return { clusterId: header.cluster_id, found: await Promise.all(members.map((member) => ask(member, connection))) };
 }
 
 async function ask(member: MemberRow, connection: Connection): Promise<Found> {
