@@ -3,7 +3,7 @@
 import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
-import { openAdmission } from "./admission/open.ts";
+import { hintOnUnknown, openAdmission } from "./admission/open.ts";
 import {
   demandFirst,
   demandOwn,
@@ -256,6 +256,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
       return await member.answer(from, question);
     },
     removedBy: (node) => member?.removedBy(node) ?? null,
+    onUnknown: hintOnUnknown(admission, identity, log),
     onRemoved: (by, applied) => member?.onToldRemoved(by, applied),
     onLoss: (peer) => member?.onLoss(peer),
     onPeerChange: (peer, isConnected) => {

@@ -6,9 +6,32 @@ import { namesOtherFounders } from "../server/bootstrap.ts";
 import type { Identity } from "../server/identity.ts";
 import type { MemberId } from "../store/types.ts";
 import { Admission } from "./admission.ts";
+import { replacing } from "./error.ts";
 import { othersOf } from "./prepare.ts";
 import { writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
+
+/**
+ * A receiver for unknown members that are turned away. It logs one hint while this member is not admitted: if all members that it
+ * knows were replaced, none of them can admit or refuse it.
+ */
+export function hintOnUnknown(
+  admission: Pick<Admission, "isAdmitted">,
+  { members }: Identity,
+  log: Pick<PeerLog, "warn">,
+): (peer: MemberId) => void {
+  let hasWarned = false;
+  return (peer) => {
+    // A known member may connect before the transport has its address.
+    if (hasWarned || admission.isAdmitted || members.some(({ id }) => id === peer)) return;
+    hasWarned = true;
+    log.warn(
+      { peer },
+      "this member is not admitted yet, and turns away members that it does not know. If it keeps waiting, name the present " +
+        `members in --initial-cluster, and start it again. If it has lost its disk, it has to be replaced: ${replacing("this member")}`,
+    );
+  };
+}
 
 export function openAdmission(given: {
   readonly options: Pick<NodeOptions, "dataDir" | "initialCluster" | "initialClusterState" | "token">;

@@ -201,7 +201,11 @@ export class AcceptedConnection {
       throw new Refused({ code: "wrongMember", reason: `this is the member ${peers.self}, not ${to}` });
     }
     const urls = this.#options.urlsOf(from);
-    if (urls === null) throw new Refused(this.#absence(from));
+    if (urls === null) {
+      const absence = this.#absence(from);
+      if (absence.code === "notMember") peers.onUnknown?.(from);
+      throw new Refused(absence);
+    }
     const doubt = memberFault(this.#socket, tls, urls);
     if (doubt !== null) throw new Refused({ code: "notAllowed", reason: `${from} is claimed, but ${doubt}` });
   }

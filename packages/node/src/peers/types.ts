@@ -80,6 +80,8 @@ export type PeersOptions = {
   onAsk(from: NodeId | null, question: Plain): Promise<Plain>;
   /** If an applied entry has removed `node` from the cluster, the number of entries applied here; otherwise null. */
   removedBy?(node: NodeId): number | null;
+  /** Called when a member of this cluster is turned away, since it is neither a peer nor known to be removed. */
+  onUnknown?(node: NodeId): void;
   /**
    * Called when the member `by`, to which this one has connected, reports that the first `applied` entries have removed this
    * one. With TLS, the certificate of `by` matches its known address; without, any program listening there can claim this.
