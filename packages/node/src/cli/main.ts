@@ -76,13 +76,9 @@ addClusterCommand(program, finish);
 
 addConnectionFlags(program.command("status").description("show the state of each member"))
   .option("--json", "print JSON")
-  .action(async (options: Json, command: Command) => {
-    try {
-      finish(await (await import("./status-command.ts")).statusCommand(connectionOf(command), isJson(options)));
-    } finally {
-      exitAfterOutput();
-    }
-  });
+  .action(async (options: Json, command: Command) =>
+    finish(await (await import("./status-command.ts")).statusCommand(connectionOf(command), isJson(options))),
+  );
 
 const member = program.command("member").description("list and change the members of the cluster");
 
@@ -204,17 +200,28 @@ program.allowExcessArguments().action((_options, { args: [word] }: Command) => {
 // Deprecation warnings are for developers. gRPC's client causes one for each server address.
 process.noDeprecation = true;
 
-/** Resolves once the command has ended, with `process.exitCode` set. */
-export const ended: Promise<unknown> = program.parseAsync().catch(async (error: unknown) => {
-  if (error instanceof CommanderError) {
-    finish(error.exitCode === 0 ? EXIT.ok : EXIT.usage);
-    return;
-  }
-  const { endOf } = await import("../failures.ts");
-  const { exitCode, message } = endOf(error);
-  process.stderr.write(`quorate: ${message}\n`);
-  finish(exitCode);
+// gRPC can't cancel an attempt to connect, which would keep the process running for minutes if that machine is off.
+let isClient = false;
+program.hook("preAction", (_program, { options }) => {
+  isClient = options.some(({ long }) => long === "--endpoints");
 });
+
+/** Resolves once the command has ended, with `process.exitCode` set. */
+export const ended: Promise<unknown> = program
+  .parseAsync()
+  .catch(async (error: unknown) => {
+    if (error instanceof CommanderError) {
+      finish(error.exitCode === 0 ? EXIT.ok : EXIT.usage);
+      return;
+    }
+    const { endOf } = await import("../failures.ts");
+    const { exitCode, message } = endOf(error);
+    process.stderr.write(`quorate: ${message}\n`);
+    finish(exitCode);
+  })
+  .then(() => {
+    if (isClient) exitAfterOutput();
+  });
 
 type Json = { readonly json?: boolean };
 
@@ -222,11 +229,9 @@ function isJson({ json = false }: Json): boolean {
   return json;
 }
 
-/** gRPC can't cancel an attempt to connect, which keeps the process running for minutes if that machine is off. */
 function exitAfterOutput(): void {
   setInterval(() => {
-    const isWritten = process.stdout.writableLength + process.stderr.writableLength === 0;
-    if (isWritten && process.exitCode !== undefined) process.exit();
+    if (process.stdout.writableLength + process.stderr.writableLength === 0) process.exit();
   }, 1).unref();
 }
 

@@ -46,3 +46,15 @@ test("status does not wait for further endpoints that can't be reached", async (
   const unreachable = [`127.0.0.1:${closed}`, `127.0.0.1:${silent}`, `https://127.0.0.1:${silent}`];
   expect(await status(await memberOf("1"), ...unreachable)).toMatchObject({ code: EXIT.ok, stderr: "" });
 });
+
+test("other commands end too while an attempt to connect goes on, whether they succeed or fail", async () => {
+  const [silent = 0] = await freePorts(1);
+  const server = createServer((socket) => socket.on("error", () => undefined).resume()).listen(silent, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  const off = `https://127.0.0.1:${silent}`;
+  const list = (endpoints: string) =>
+    workplace.quorate("member", "list", "--dial-timeout", "1s", "--endpoints", endpoints);
+  expect((await list(`${off},${await memberOf("1")}`)).code).toBe(EXIT.ok);
+  expect(await list(off)).toMatchObject({ code: EXIT.unavailable, stderr: expect.stringContaining("--endpoints") });
+});
