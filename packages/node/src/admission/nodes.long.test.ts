@@ -73,12 +73,13 @@ test("a member that lost its disk stops even if it is the first to start", async
   expect(await read(cluster.node("m2"), "key")).toBe("kept");
 });
 
-test("a member that lost its disk does not take part again, though all others have joined since", async () => {
+/** m3 loses its disk, and m4 and m5 take the places of all that have met it. Returns flags that name today's members. */
+async function loseAndReplaceOthers() {
   cluster = await LocalCluster.start(3, unrecorded);
   await cluster.leader();
   await cluster.write("m1", "key", "kept");
   await cluster.until("all have told their addresses", () => {
-    return membersOf(cluster.node("m1").member.store()).every(({ clientUrls }) => clientUrls.length > 0);
+    return membersOf(cluster.node("m1").member.store()).filter(({ clientUrls }) => clientUrls.length > 0).length === 3;
   });
   await cluster.stop("m3");
   lose("m3");
@@ -96,10 +97,31 @@ test("a member that lost its disk does not take part again, though all others ha
     await failed;
     cluster.forget(name);
   }
-  const initialCluster = cluster.optionsOf("m5").initialCluster.filter(({ name }) => !["m1", "m2"].includes(name));
+  return cluster.optionsOf("m5").initialCluster.filter(({ name }) => !["m1", "m2"].includes(name));
+}
+
+test("a member that lost its disk does not take part again, though all others have joined since", async () => {
+  const initialCluster = await loseAndReplaceOthers();
   const back = cluster.run("m3", { initialClusterState: "existing", initialCluster });
   await expect(back).rejects.toThrow(AdmissionError);
   expect(await read(cluster.node("m5"), "key")).toBe("kept");
+});
+
+test("a founder that lost its disk, and whose flags name only replaced members, logs once how to continue", async () => {
+  const initialCluster = await loseAndReplaceOthers();
+  const warnings = (text: string) => cluster.log.filter((line) => line.includes(" warn ") && line.includes(text));
+  await cluster.run("m3");
+  await cluster.until("m3 has turned away m4 and m5", () =>
+    ["m4", "m5"].every((name) =>
+      warnings(`${cluster.node(name).member.memberId} is not a member here`).some((line) => line.startsWith("m3 ")),
+    ),
+  );
+  expect(warnings("name the present members")).toEqual([expect.stringMatching(/^m3 .*has lost its disk/)]);
+
+  await cluster.stop("m3");
+  const advised = await cluster.run("m3", { initialCluster });
+  expect(await advised.failed).toBeInstanceOf(AdmissionError);
+  cluster.forget("m3");
 });
 
 test("an old directory is refused by a cluster that was created again with the same flags, and its member stops", async () => {

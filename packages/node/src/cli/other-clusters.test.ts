@@ -21,6 +21,15 @@ async function memberOf(clusterId: string): Promise<string> {
   return stub.endpoint;
 }
 
+/** A port that never answers. With TLS an attempt to connect never ends there, as with a machine that is off. */
+async function silentPort(): Promise<number> {
+  const [silent = 0] = await freePorts(1);
+  const server = createServer((socket) => socket.on("error", () => undefined).resume()).listen(silent, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await once(server, "listening");
+  return silent;
+}
+
 function status(...endpoints: readonly string[]) {
   return workplace.quorate("status", "--json", "--dial-timeout", "1h", "--endpoints", endpoints.join(","));
 }
@@ -38,23 +47,19 @@ test("status warns of each endpoint of another cluster, and prints the same othe
 });
 
 test("status does not wait for further endpoints that can't be reached", async () => {
-  const [closed = 0, silent = 0] = await freePorts(2);
-  const server = createServer((socket) => socket.on("error", () => undefined).resume()).listen(silent, "127.0.0.1");
-  onTestFinished(() => void server.close());
-  await once(server, "listening");
-  // With TLS the attempt to connect never ends, as with a machine that is off.
+  const [silent, [closed = 0]] = [await silentPort(), await freePorts(1)];
   const unreachable = [`127.0.0.1:${closed}`, `127.0.0.1:${silent}`, `https://127.0.0.1:${silent}`];
   expect(await status(await memberOf("1"), ...unreachable)).toMatchObject({ code: EXIT.ok, stderr: "" });
 });
 
 test("other commands end too while an attempt to connect goes on, whether they succeed or fail", async () => {
-  const [silent = 0] = await freePorts(1);
-  const server = createServer((socket) => socket.on("error", () => undefined).resume()).listen(silent, "127.0.0.1");
-  onTestFinished(() => void server.close());
-  await once(server, "listening");
-  const off = `https://127.0.0.1:${silent}`;
-  const list = (endpoints: string) =>
-    workplace.quorate("member", "list", "--dial-timeout", "1s", "--endpoints", endpoints);
-  expect((await list(`${off},${await memberOf("1")}`)).code).toBe(EXIT.ok);
-  expect(await list(off)).toMatchObject({ code: EXIT.unavailable, stderr: expect.stringContaining("--endpoints") });
+  const off = `https://127.0.0.1:${await silentPort()}`;
+  const list = (endpoints: string, timeout: string) =>
+    workplace.quorate("member", "list", "--dial-timeout", timeout, "--endpoints", endpoints);
+  // The member has to answer within the same time, also on a busy machine.
+  expect((await list(`${off},${await memberOf("1")}`, "5s")).code).toBe(EXIT.ok);
+  expect(await list(off, "1s")).toMatchObject({
+    code: EXIT.unavailable,
+    stderr: expect.stringContaining("--endpoints"),
+  });
 });
