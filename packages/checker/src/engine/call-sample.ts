@@ -1,4 +1,4 @@
-/** Chooses the calls of a function that are checked. To check all would make searches with many real calls several times as slow. */
+/** Chooses the calls of a function that are checked. Each check costs another call, and a copy of all that it reads. */
 
 /** The first so many calls of each path are made twice, and later one of so many. */
 const TWICE_FIRST = 64;

@@ -7,11 +7,11 @@ import type { Model } from "../model/model.ts";
  *
  * @param before the number of steps before the clients ask, and `between` that from then until one gets the lock
  */
-export function waiters(before: number, between: number, clients: readonly string[] = ["ada", "bob"]): Model {
+export function waiters(before: number, between: number): Model {
   const variables = { clock: value<number>(0), waiting: value<Record<string, true>>({}), holder: value<string>("") };
   return model(variables, {
     actions: (action) => ({
-      ask: action({ who: clients }, ({ clock, waiting }, { who }) =>
+      ask: action({ who: ["ada", "bob"] }, ({ clock, waiting }, { who }) =>
         clock === before && !(who in waiting) ? { waiting: { ...waiting, [who]: true } } : undefined,
       ),
       work: action(({ clock, waiting }) => {
