@@ -3,7 +3,7 @@
 import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
-import { hintOnUnknown, openAdmission } from "./admission/open.ts";
+import { hintOnUnknown, openAdmission, openHeard } from "./admission/open.ts";
 import {
   demandFirst,
   demandOwn,
@@ -232,8 +232,11 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     announce = resolve;
   });
   let member: Member | null = null;
+  let transport: Peers | null = null;
+  const heard = openHeard(options.dataDir, given.admission, () => transport, log);
   const admission = openAdmission({
     ...given,
+    heard,
     log,
     voters: () => member?.view.voters ?? [],
     onRefused: (error) => fail(error),
@@ -250,7 +253,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
       if (admission.isAdmitted) member?.receive(from, message);
     },
     onAsk: async (from, question) => {
-      const answer = admission.answer(from, question);
+      const answer = admission.answer(from, question) ?? heard.answer(from, question);
       if (answer !== null) return answer;
       if (member === null) throw new Error("the member is starting");
       return await member.answer(from, question);
@@ -261,10 +264,13 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     onLoss: (peer) => member?.onLoss(peer),
     onPeerChange: (peer, isConnected) => {
       log.info({ peer, isConnected }, isConnected ? "connected to a peer" : "lost the connection to a peer");
-      if (isConnected) member?.onConnected(peer, admission.isAdmitted);
+      if (!isConnected) return;
+      void heard.exchange(peer);
+      member?.onConnected(peer, admission.isAdmitted);
     },
     log,
   });
+  transport = peers;
   let api: Api | null = null;
   /** The URLs for clients, once they are known. */
   let clientUrls: readonly string[] | null = null;
@@ -296,7 +302,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   void given.corrupted.then(fail);
   const complaints = new RateLimitedLog(log, "a connection from a client was ended");
   try {
-    const started = openMember(given, peers, admission, () => clientUrls, fail);
+    const started = openMember({ ...given, heard }, peers, admission, () => clientUrls, fail);
     member = started;
     // At once, before this member answers any other.
     demandOwn(options, identity, membersOf(started.store()));

@@ -3,7 +3,9 @@
 import { randomBytes } from "node:crypto";
 import type { Signature } from "@quorate/core";
 import type { Admission } from "./admission/admission.ts";
+import type { HeardDirectories } from "./admission/heard.ts";
 import { listingOf } from "./admission/prepare.ts";
+import type { Listing } from "./admission/rules.ts";
 import type { NodeOptions } from "./config/options.ts";
 import { memoryShares } from "./memory.ts";
 import type { Peers } from "./peers/index.ts";
@@ -16,6 +18,7 @@ import type { MemberEvents } from "./server/member-options.ts";
 import { ReplicatedStore } from "./server/replication.ts";
 import { monotonicClock } from "./shell/clock.ts";
 import type { Storage } from "./storage/index.ts";
+import type { MemberId } from "./store/types.ts";
 import type { Spans } from "./telemetry/spans.ts";
 import { version } from "./version.ts";
 
@@ -37,13 +40,27 @@ export type MemberParts<S extends Signature> = {
 };
 
 export function openMember<S extends Signature>(
-  { recording, runnable, options, telemetry, setup, identity, storage, spans }: MemberParts<S>,
+  {
+    recording,
+    runnable,
+    options,
+    telemetry,
+    setup,
+    identity,
+    storage,
+    spans,
+    heard,
+  }: MemberParts<S> & { readonly heard: HeardDirectories },
   peers: Peers,
   admission: Admission,
   clientUrls: () => readonly string[] | null,
   onFailure: (error: unknown) => void,
 ): Member {
   const requestTimeoutMs = 5_000 + 2 * options.electionMs;
+  /** If the exchange fails, the member stays without a leader, and so asks for the list again. */
+  const onListed = async (by: MemberId, listing: Listing): Promise<void> => {
+    if (!admission.isAdmitted && (await heard.exchange(by))) admission.onListed(by, listing);
+  };
   return new Member({
     identity,
     name: options.name,
@@ -52,7 +69,9 @@ export function openMember<S extends Signature>(
     version,
     peers,
     namedUrls: options.initialCluster.filter(({ name }) => name !== options.name).map(({ peerUrls }) => peerUrls),
-    onListed: (members, by) => admission.onListed(by, listingOf({ ...identity, members })),
+    onListed: (members, by) => {
+      onListed(by, listingOf({ ...identity, members })).catch(onFailure);
+    },
     replicate: (listener, forward) => {
       const { durable } = storage;
       if (durable === null) throw new Error("A member begins with what its disk holds.");

@@ -22,6 +22,8 @@ class Place {
   errors: unknown[] = [];
   /** How often the user was told that others have to be upgraded. */
   waits = 0;
+  /** The directories of which others have told. */
+  heard: { readonly [member: string]: string } = {};
   admission: Admission;
   readonly #others: readonly string[];
 
@@ -42,6 +44,7 @@ class Place {
       },
       others: this.#others,
       voters: () => [this.id, ...this.#others],
+      hasHeardOfOther: (member, directory) => (this.heard[member] ?? directory) !== directory,
       onAdmitted: () => undefined,
       onWaiting: () => undefined,
       onUnable: () => {
@@ -175,6 +178,17 @@ describe("a lost directory", () => {
     expect(blank.isAdmitted).toBe(false);
     // The members with correct directories are not affected.
     expect([a.errors, b.errors]).toEqual([[], []]);
+  });
+
+  test.each<[Standing, Standing, boolean]>([
+    ["admitted", "joining", true],
+    ["joining", "founding", true],
+    ["admitted", "admitted", false],
+    ["founding", "founding", false],
+  ])("of which a %s member has only heard, keeps out a %s one: %s", (own, standing, isKeptOut) => {
+    const [place, second] = [new Place("m1", 3, own), new Place("m3", 3, standing)];
+    place.heard = { m3: "first" };
+    expect([second.meet(place) !== null, place.meet(second) !== null]).toEqual([isKeptOut, isKeptOut]);
   });
 
   test("never has a successor that takes part, whatever the order in which members meet, restart and lose their disks", () => {

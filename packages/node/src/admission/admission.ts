@@ -12,7 +12,7 @@ import { AdmissionError, reasonOf } from "./error.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { isFounder, isSupported, majorityOf, mismatchOf, mismatchOfDirectory } from "./rules.ts";
 import type { Listing } from "./rules.ts";
-import { introductionOf, questionOf, readIntroduction, readReception } from "./introduction.ts";
+import { introductionOf, isOfEarlierVersion, questionOf, readIntroduction, readReception } from "./introduction.ts";
 import type { Introduction, Mismatch, Reception } from "./introduction.ts";
 
 export type AdmissionOptions = {
@@ -25,6 +25,8 @@ export type AdmissionOptions = {
   readonly others: readonly MemberId[];
   /** The voters as this member knows them now. */
   readonly voters: () => readonly MemberId[];
+  /** Whether other members have told of another directory of this member. */
+  readonly hasHeardOfOther?: (member: MemberId, directory: string) => boolean;
   /** Called when the directory begins to take part, but not if it did from the start. */
   readonly onAdmitted: () => void;
   /** Called with the lists that have come so far, while they are not enough. */
@@ -34,15 +36,6 @@ export type AdmissionOptions = {
   /** Called if this member can't take part with this directory. */
   readonly onRefused: (error: AdmissionError) => void;
 };
-
-/**
- * The answers of earlier versions, which do not know the question. Their members have no directory ids. Members compare these
- * texts, so those of released versions must stay unchanged.
- */
-const EARLIER_VERSIONS: readonly string[] = [
-  "This is no question of this version's.",
-  "This version does not know the question.",
-];
 
 export class Admission {
   readonly #options: AdmissionOptions;
@@ -87,7 +80,7 @@ export class Admission {
   answer(from: MemberId | null, asked: Plain): Plain | null {
     const other = readIntroduction(asked);
     if (other === null) return null;
-    const mismatch = from === null || from === other.member ? mismatchOf(this.#record, other) : "otherDirectory";
+    const mismatch = from === null || from === other.member ? this.#mismatchOf(other) : "otherDirectory";
     if (mismatch === null && from !== null) this.#meet(other);
     const wasFounding = this.#record.known[other.member]?.wasFounding ?? false;
     return { own: this.#introduction(), mismatch, wasFounding } satisfies Reception;
@@ -98,7 +91,7 @@ export class Admission {
     const reception = readReception(answer);
     if (reception === null) return "its answer to the introduction is not of this version";
     const { own: other, mismatch: theirs, wasFounding } = reception;
-    const mismatch = theirs ?? mismatchOf(this.#record, other);
+    const mismatch = theirs ?? this.#mismatchOf(other);
     if (mismatch !== null) {
       this.#onMismatch(other, mismatch, theirs !== null);
       return reasonOf(mismatch, this.isAdmitted && theirs === null ? of : this.#options.self);
@@ -130,7 +123,7 @@ export class Admission {
 
   /** The same as `onAnswer` if there was an error instead. Only an earlier version may lack an answer. */
   onFailure(reason: string): string | null {
-    if (!EARLIER_VERSIONS.includes(reason)) return reason;
+    if (!isOfEarlierVersion(reason)) return reason;
     if (!this.isAdmitted) this.#options.onUnable();
     return null;
   }
@@ -145,6 +138,13 @@ export class Admission {
 
   #introduction(): Introduction {
     return introductionOf(this.#options.self, this.#record);
+  }
+
+  /** What others have told only keeps out new directories, and only once there is a history in which promises could be lost. */
+  #mismatchOf(other: Introduction): Mismatch | null {
+    const isDoubtful = other.standing !== "admitted" && this.#record.standing !== "founding";
+    const isSecond = isDoubtful && this.#options.hasHeardOfOther?.(other.member, other.directory) === true;
+    return mismatchOf(this.#record, other) ?? mismatchOfDirectory(!isSecond);
   }
 
   /** Records the other directory, and what it knows about the common history. */

@@ -58,3 +58,14 @@ export function readReception(answer: Plain): Reception | null {
   const read = reception.safeParse(answer);
   return read.success ? read.data : null;
 }
+
+/** Members compare these texts, so those of released versions must stay unchanged. */
+const EARLIER_VERSIONS: readonly string[] = [
+  "This is no question of this version's.",
+  "This version does not know the question.",
+];
+
+/** Whether a question has failed for this reason because the other member runs an earlier version, which does not know it. */
+export function isOfEarlierVersion(reason: string): boolean {
+  return EARLIER_VERSIONS.includes(reason);
+}

@@ -74,12 +74,15 @@ test("a member that lost its disk stops even if it is the first to start", async
 });
 
 /** m3 loses its disk, and m4 and m5 take the places of all that have met it. Returns flags that name today's members. */
-async function loseAndReplaceOthers() {
-  cluster = await LocalCluster.start(3, unrecorded);
+async function loseAndReplaceOthers(hasToldUrls = true) {
+  cluster = await LocalCluster.plan(3, unrecorded);
+  const silent = hasToldUrls ? {} : { advertiseClientUrls: [] };
+  await Promise.all([cluster.run("m1"), cluster.run("m2"), cluster.run("m3", silent)]);
   await cluster.leader();
   await cluster.write("m1", "key", "kept");
-  await cluster.until("all have told their addresses", () => {
-    return membersOf(cluster.node("m1").member.store()).filter(({ clientUrls }) => clientUrls.length > 0).length === 3;
+  await cluster.until("the addresses are told", () => {
+    const told = membersOf(cluster.node("m1").member.store()).filter(({ clientUrls }) => clientUrls.length > 0);
+    return told.length === (hasToldUrls ? 3 : 2);
   });
   await cluster.stop("m3");
   lose("m3");
@@ -105,6 +108,14 @@ test("a member that lost its disk does not take part again, though all others ha
   const back = cluster.run("m3", { initialClusterState: "existing", initialCluster });
   await expect(back).rejects.toThrow(AdmissionError);
   expect(await read(cluster.node("m5"), "key")).toBe("kept");
+});
+
+test("nor does it if the log lacks its client URLs, and the others have restarted", async () => {
+  const initialCluster = await loseAndReplaceOthers(false);
+  await Promise.all(["m4", "m5"].map((name) => cluster.stop(name)));
+  await Promise.all(["m4", "m5"].map((name) => cluster.run(name)));
+  const back = cluster.run("m3", { initialClusterState: "existing", initialCluster });
+  await expect(back).rejects.toThrow(AdmissionError);
 });
 
 test("a founder that lost its disk, and whose flags name only replaced members, logs once how to continue", async () => {

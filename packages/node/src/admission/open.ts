@@ -1,15 +1,22 @@
 /** Creates the admission of a starting node. */
 
-import type { PeerLog } from "../peers/index.ts";
+import { join } from "node:path";
+import { nodeId } from "@quorate/core";
+import type { PeerLog, Peers } from "../peers/index.ts";
 import type { NodeOptions } from "../config/options.ts";
 import { namesOtherFounders } from "../server/bootstrap.ts";
 import type { Identity } from "../server/identity.ts";
+import { writeWhole } from "../server/whole-file.ts";
 import type { MemberId } from "../store/types.ts";
 import { Admission } from "./admission.ts";
 import { replacing } from "./error.ts";
+import { HEARD_FILE, HeardDirectories, readHeard } from "./heard.ts";
 import { othersOf } from "./prepare.ts";
 import { writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
+
+/** How long an exchange of directories may take. */
+const EXCHANGE_MS = 5_000;
 
 /**
  * A receiver for unknown members that are turned away. It logs one hint while this member is not admitted: if all members that it
@@ -33,15 +40,41 @@ export function hintOnUnknown(
   };
 }
 
+/**
+ * @param peers null until the transport is open
+ * @throws IdentityError if the file can't be used
+ */
+export function openHeard(
+  dataDir: string,
+  record: AdmissionRecord,
+  peers: () => Pick<Peers, "ask" | "status"> | null,
+  log: Pick<PeerLog, "debug">,
+): HeardDirectories {
+  return new HeardDirectories({
+    record,
+    heard: readHeard(dataDir),
+    write: (heard) => {
+      writeWhole(join(dataDir, HEARD_FILE), heard);
+    },
+    ask: (to, question) =>
+      peers()?.ask(nodeId(to), question, EXCHANGE_MS) ?? Promise.reject(new Error("the member is starting")),
+    connected: () => (peers()?.status() ?? []).filter(({ isConnected }) => isConnected).map(({ peer }) => peer),
+    onFailure: (peer, reason) => {
+      log.debug({ peer, reason }, "the ids of data directories could not be exchanged");
+    },
+  });
+}
+
 export function openAdmission(given: {
   readonly options: Pick<NodeOptions, "dataDir" | "initialCluster" | "initialClusterState" | "token">;
   readonly identity: Identity;
   readonly admission: AdmissionRecord;
+  readonly heard: HeardDirectories;
   readonly log: PeerLog;
   readonly voters: () => readonly MemberId[];
   readonly onRefused: (error: Error) => void;
 }): Admission {
-  const { options, identity, admission: record, log, voters, onRefused } = given;
+  const { options, identity, admission: record, heard, log, voters, onRefused } = given;
   const { dataDir } = options;
   if (record.standing !== "admitted") {
     const text = "the data directory is new: this member takes part once enough of the others have noted that";
@@ -65,7 +98,9 @@ export function openAdmission(given: {
     record,
     write: (changed) => {
       writeRecord(dataDir, changed);
+      heard.onRecord(changed);
     },
+    hasHeardOfOther: (member, directory) => heard.hasOther(member, directory),
     others: othersOf(identity),
     voters,
     onAdmitted: () => {

@@ -53,9 +53,17 @@ export function newRecord(standing: Standing, source: string | null): AdmissionR
  * @throws IdentityError if the file can't be used
  */
 export function readRecord(directory: string): AdmissionRecord | null {
-  const path = join(directory, RECORD_FILE);
+  return readJson(join(directory, RECORD_FILE), schema);
+}
+
+/**
+ * The content of a file of the admission, or null if the file is missing.
+ *
+ * @throws IdentityError if it can't be used
+ */
+export function readJson<T>(path: string, form: z.ZodType<T>): T | null {
   try {
-    return schema.parse(JSON.parse(readFileSync(path, "utf8")));
+    return form.parse(JSON.parse(readFileSync(path, "utf8")));
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
     const reason = error instanceof z.ZodError ? z.prettifyError(error) : String(error);

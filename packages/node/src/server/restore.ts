@@ -8,6 +8,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Signature } from "@quorate/core";
+import { HEARD_FILE } from "../admission/heard.ts";
 import { newRecord, readRecord, RECORD_FILE, writeRecord } from "../admission/record.ts";
 import { encode } from "../codec.ts";
 import type { NodeOptions } from "../config/options.ts";
@@ -81,7 +82,7 @@ function begin(dataDir: string): void {
   }
   markRestoring(dataDir);
   // The identity comes first: without the record it would count as a member's.
-  const files = [IDENTITY_FILE, RECORD_FILE, ...DATABASE_FILES].map((name) => join(dataDir, name));
+  const files = [IDENTITY_FILE, RECORD_FILE, HEARD_FILE, ...DATABASE_FILES].map((name) => join(dataDir, name));
   try {
     for (const path of [...files, journalFile(dataDir, 0), journalFile(dataDir, 1)]) rmSync(path, { force: true });
   } catch (error) {
