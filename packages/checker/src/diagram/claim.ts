@@ -17,7 +17,7 @@ export async function claimOf(subject: Cluster | Model, result: PropertyResult):
     property: name,
     sentence: violationText(result, trace?.length ?? 0),
     code: misfit === undefined ? await codeOf(subject, result) : misfitText(misfit),
-    label: labelOf(name, kind),
+    label: result.valency?.disagreement === undefined ? labelOf(name, kind) : "two values are decided here",
     ...(ending === undefined ? {} : { loop: ending.loop }),
   };
 }

@@ -111,7 +111,8 @@ class TrackedPredicate implements StatePredicate {
 
 /** The decisions, without parts that read the state. */
 function checkedList(decisions: readonly Plain[]): readonly Plain[] {
-  if (!Array.isArray(decisions)) throw new TypeError(`it returned ${typeof decisions} instead of a list`);
+  const found = (decisions as unknown) === null ? "null" : typeof decisions;
+  if (!Array.isArray(decisions)) throw new TypeError(`it returned ${found} instead of a list`);
   return withoutViews(decisions) as readonly Plain[];
 }
 

@@ -31,6 +31,8 @@ export interface ValencyVerdict {
   readonly isBounded: boolean;
   readonly labels: readonly ValencyLabel[];
   readonly broken: BrokenLemma | null;
+  /** The first state with several decisions, if the lemmas hold. They assume that no state has. */
+  readonly disagreement?: { readonly state: number; readonly decisions: readonly Plain[] };
 }
 
 /** Judges the property of valency at `index` of those that the graph was recorded for. */
@@ -57,6 +59,11 @@ export function judgeValency(
   }
   const { found, isBounded } = findSettling(graph, events.list.words, bits);
   if (found !== null) return broken(found);
+  const state = decided.findIndex(isBivalent);
+  if (state >= 0) {
+    const disagreement = { state, decisions: decisionsIn(decided[state] as number, decisions.values) };
+    return { verdict: "violated", isBounded: false, labels, broken: null, disagreement };
+  }
   // Lemma 3 is also about the bivalent states that the constraint excludes.
   return { verdict: "holds", isBounded: isBounded || graph.isConstrained, labels, broken: null };
 }
@@ -83,10 +90,14 @@ function countsOf(
     if (isInitial(state)) count.initial++;
   }
   const labels = [...counts].map(([made, count]) => ({
-    decisions: values.filter((_, bit) => (made & (1 << bit)) !== 0),
+    decisions: decisionsIn(made, values),
     ...count,
   }));
   return labels.sort((a, b) => b.decisions.length - a.decisions.length || b.states - a.states);
+}
+
+function decisionsIn(label: number, values: readonly Plain[]): readonly Plain[] {
+  return values.filter((_, bit) => (label & (1 << bit)) !== 0);
 }
 
 /** Which process takes the step of each event: in a cluster the node, in a model the one that the parameter names. */

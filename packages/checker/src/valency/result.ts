@@ -1,3 +1,4 @@
+import type { Plain } from "@quorate/core";
 import type { Explorer } from "../engine/explorer.ts";
 import type { ActionDescription, System, ValencyProperty } from "../engine/system.ts";
 import type { Graph } from "../liveness/graph.ts";
@@ -16,6 +17,8 @@ export interface ValencyFindings {
   readonly event?: ActionDescription;
   /** The process without whose steps no decision can be reached from the last state of the trace. */
   readonly silent?: string;
+  /** If no lemma is broken, but the agreement that they assume: the decisions in the last state of the trace. */
+  readonly disagreement?: readonly Plain[];
 }
 
 /** The result of a property of valency after a complete search. */
@@ -27,7 +30,11 @@ export function valencyResult(
   index: number,
 ): PropertyResult {
   const { name, kind } = property;
-  const { verdict, isBounded, labels, broken } = judgeValency(system, graph, property, index);
+  const { verdict, isBounded, labels, broken, disagreement } = judgeValency(system, graph, property, index);
+  if (disagreement !== undefined) {
+    const trace = traceOf(system, explorer.pathTo(disagreement.state));
+    return { name, kind, verdict, trace, valency: { labels, disagreement: disagreement.decisions } };
+  }
   const bounded = isBounded ? ({ isBounded: true } as const) : {};
   if (broken === null) return { name, kind, verdict, trace: null, ...bounded, valency: { labels } };
   const { settling, blocked } = broken;

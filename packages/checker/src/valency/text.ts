@@ -17,7 +17,10 @@ export function labelLines({ labels }: ValencyFindings): readonly string[] {
 }
 
 /** Why a protocol can't stay undecided, for a trace of so many states. */
-export function settledText({ lemma, event, silent }: ValencyFindings, states: number): string {
+export function settledText({ lemma, event, silent, disagreement }: ValencyFindings, states: number): string {
+  if (disagreement !== undefined) {
+    return `in state ${states}, ${disagreement.map(show).join(" and ")} are decided, and the lemmas assume that processes agree.`;
+  }
   const why =
     lemma === 2 || event === undefined
       ? "in each initial state, only one decision is possible (Lemma 2)."

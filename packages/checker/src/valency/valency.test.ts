@@ -203,3 +203,18 @@ test("a replay does not say that valency holds if only one decision is left", as
   const again = replay(systemOf(single), property?.trace ?? [], { property: "winner", kind: "valency" });
   expect(again).toMatchObject({ verdict: "diverged", reason: "there are no two decisions to choose from." });
 });
+
+test("a state with two decisions does not pass for an undecided one", async () => {
+  const selfish = model(
+    { decided: value<readonly string[]>([]) },
+    {
+      actions: (action) => ({ decide: action({ who: ["ada"] }, () => ({ decided: ["x", "y"] })) }),
+      valency: { bivalence: { decisions: ({ decided }) => decided, process: "who" } },
+    },
+  );
+  const result = (await run(selfish)).properties.find(({ kind }) => kind === "valency");
+  expect([result?.verdict, result?.trace?.length]).toEqual(["violated", 2]);
+  expect(settledText(result?.valency ?? { labels: [] }, 2)).toContain('in state 2, "x" and "y" are decided');
+  const replayed = replay(systemOf(selfish), result?.trace ?? [], { property: "bivalence", kind: "valency" });
+  expect(replayed.verdict).toBe("violated");
+});
