@@ -187,6 +187,25 @@ test("a depth that leaves nothing checked does not pass", async () => {
   const unreached = { ...subject, options: { ...subject.options, sometimes: { never: () => false } } };
   const complaint = await complaintOf(expect(unreached).toHold({ property: "never", depthMax: 2 }));
   expect(complaint).toContain("The search was stopped (max-depth).");
+  expect(await complaintOf(expect(subject).toHold({ property: "isHigh", depthMax: 1 }))).toContain("(max-depth)");
+});
+
+test.each<[object, string]>([
+  [{ statesMax: "abc" }, "statesMax should be a number"],
+  [{ millisecondsMax: Number.NaN }, "millisecondsMax should be a number"],
+  [{ reduce: "yes" }, 'reduce is "yes"'],
+  [{ parameters: null }, "parameters is null"],
+])("the option %o is refused", async (options, complaint) => {
+  expect(await complaintOf(expect(counter).toHold(options))).toContain(complaint);
+});
+
+test("a field that no state has is warned of, as in a report", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const variables = { log: value<{ size: number; sice?: number }>({ size: 1 }) };
+  const always = { isShort: (s: { log: { sice?: number } }) => (s.log.sice ?? 0) < 1 };
+  await expect(model(variables, { actions: () => ({}), deadlock: "allowed", always })).toHold();
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining("sice"));
 });
 
 test("a program can call the matchers as methods", async () => {

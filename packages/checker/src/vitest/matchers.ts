@@ -7,9 +7,9 @@ import { EXIT } from "../exit.ts";
 import { setting } from "../catalog/settings.ts";
 import { resultOfOnly, withOnly } from "../gate/jobs.ts";
 import type { Model } from "../model/model.ts";
-import { anything, fields, list, text } from "../options.ts";
+import { anything, each, fields, list, oneOf, text, yesOrNo } from "../options.ts";
 import type { Check } from "../options.ts";
-import { isAboutRuns, levelsTo } from "../properties.ts";
+import { isAboutRuns, levelsTo, PROPERTY_KINDS } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import { collected } from "../report/console.ts";
 import { reportTrace } from "../report/text.ts";
@@ -47,16 +47,25 @@ const depth: Check = (value, place) => {
   if (typeof value !== "number" || !(value >= 1)) throw new TypeError(`${place} should be a number from 1 on`);
 };
 
+const limit: Check = (value, place) => {
+  if (typeof value !== "number" || !(value >= 0)) throw new TypeError(`${place} should be a number from 0 on`);
+};
+
 /** A misspelt option would be ignored, and a test might claim less than it says. */
 const checkHoldOptions = fields<HoldOptions>({
-  parameters: anything,
+  parameters: each(anything),
   property: text,
-  statesMax: anything,
+  statesMax: limit,
   depthMax: depth,
-  millisecondsMax: anything,
-  reduce: anything,
+  millisecondsMax: limit,
+  reduce: (value, place) => (typeof value === "string" ? oneOf("symmetry", "all") : yesOrNo)(value, place),
 });
-const checkCounterexample = fields<Counterexample>({ parameters: anything, property: text, kind: text, steps: list });
+const checkCounterexample = fields<Counterexample>({
+  parameters: each(anything),
+  property: text,
+  kind: oneOf(...PROPERTY_KINDS),
+  steps: list,
+});
 
 /** Whether a matcher's `this` tells of `.not`. If a program calls a matcher itself, `this` may be anything. */
 function isNegated(assertion: unknown): boolean {
@@ -85,9 +94,13 @@ export async function toHold(this: unknown, received: unknown, options: HoldOpti
   if (ofRuns !== undefined) {
     throw new TypeError(`${ofRuns.name} is about whole runs, so it needs all states: leave out depthMax.`);
   }
-  const isWitnessMissing = result.properties.some(({ kind, verdict }) => kind === "sometimes" && verdict === "unknown");
-  // Otherwise a test of one `sometimes` property would pass without a witness.
-  return matched(result, this, property === undefined || !isWitnessMissing);
+  for (const sentence of result.missingFields ?? []) process.emitWarning(sentence);
+  // Otherwise a test of one such property would pass without a state that it is about.
+  const isUntested = result.properties.some(
+    ({ kind, verdict }) =>
+      (kind === "sometimes" && verdict === "unknown") || (kind === "quiescent" && result.quiescent === 0),
+  );
+  return matched(result, this, property === undefined || !isUntested);
 }
 
 /**
@@ -101,6 +114,7 @@ export async function toSurvive(
 ): Promise<MatcherResult> {
   checkCounterexample(counterexample, "toSurvive(...)");
   const { parameters = {}, property, kind, steps } = counterexample;
+  list(steps, "steps");
   const { spec, values } = subjectOf(received, parameters);
   const subject = spec.build(values);
   const system = systemOf(subject);
