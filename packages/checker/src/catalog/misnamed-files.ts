@@ -19,8 +19,11 @@ const SCRIPT = /\.[cm]?[jt]s$/i;
  * comes before the file compiled from it.
  */
 export function scriptIn(names: readonly string[], stem: string): string | null {
-  const candidates = ["ts", "mts", "cts", "js", "mjs", "cjs"].map((ending) => `${stem}.${ending}`);
-  return candidates.find((name) => names.includes(name)) ?? null;
+  return scriptNames(stem).find((name) => names.includes(name)) ?? null;
+}
+
+export function scriptNames(stem: string): readonly string[] {
+  return ["ts", "mts", "cts", "js", "mjs", "cjs"].map((ending) => `${stem}.${ending}`);
 }
 
 /** The faults in the names of `folder`, each a sentence. */

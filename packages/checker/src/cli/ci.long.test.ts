@@ -21,6 +21,21 @@ test("a first spec is written once, and is a gate that holds", async () => {
   expect(await workplace.check("init", "../x")).toMatchObject({ code: 64 });
 });
 
+test.each(["spec.mjs", "mutants.js"])("init does not hide a user's %s", async (file) => {
+  workplace.write(`hidden-${file}/lock/${file}`, "");
+  const init = await workplace.check("init", "lock", "--specs", `hidden-${file}`);
+  expect(init).toMatchObject({ code: 64, stderr: expect.stringContaining(`${file} exists already`) });
+});
+
+test("a spec that exits the process fails the gate, which still runs the others", async () => {
+  for (const name of ["exits", "whole"]) await workplace.check("init", name, "--specs", "exiting");
+  const spec = workplace.read("exiting/exits/spec.ts");
+  workplace.write("exiting/exits/spec.ts", spec.replace("always: {", "always: { ends: () => process.exit(0),"));
+  const { code, stdout, stderr } = await workplace.check("--specs", "exiting");
+  expect([code, stdout]).toEqual([75, expect.stringMatching(/process\.exit[^]*^ok +whole/m)]);
+  expect(stderr).not.toContain("internal error");
+});
+
 test("a spec that can't be loaded fails the gate, which still runs the others", async () => {
   await workplace.check("init", "whole", "--specs", "parts");
   workplace.write("parts/broken/spec.ts", "const a = ;");

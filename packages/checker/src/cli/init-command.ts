@@ -4,6 +4,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join, resolve } from "node:path";
 import { errorText } from "@quorate/core/words";
+import { scriptNames } from "../catalog/misnamed-files.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { commandLine } from "../report/command-line.ts";
@@ -15,14 +16,16 @@ const TEMPLATE = new URL("../../src/init/", import.meta.url);
 const FILES: readonly string[] = ["spec.ts", "manifest.json", "mutants.ts"];
 
 export function initCommand(name: string, { specs }: { readonly specs?: string }): ExitCode {
-  if (!/^[a-z0-9-]+(\/[a-z0-9-]+)*$/.test(name)) {
+  if (!/^[a-z0-9][a-z0-9-]*(\/[a-z0-9-]+)*$/.test(name)) {
     throw new UserError(
       EXIT.usage,
       `"${name}" can't be a spec's name: use small letters, digits and hyphens, as in leader-election.`,
     );
   }
   const folder = join(specs ?? "specs", name);
-  const existing = FILES.map((file) => join(folder, file)).find((file) => existsSync(file));
+  // A new spec.ts would hide a spec.mjs.
+  const taken = [...FILES, ...scriptNames("spec"), ...scriptNames("mutants")];
+  const existing = taken.map((file) => join(folder, file)).find((file) => existsSync(file));
   if (existing !== undefined) {
     const again = commandLine(["init", "NAME"], specs);
     throw new UserError(EXIT.usage, `${existing} exists already. Name another spec: ${again}`);

@@ -147,6 +147,14 @@ test("parts without work are not missed", async () => {
   expect(code).toBe(EXIT.incomplete);
 });
 
+test("--junit without its own name does not overwrite the first results", async () => {
+  await workplace.check("run", "counter.ts:holds", "--results", "precious.json");
+  const before = workplace.read("precious.json");
+  const { code, stderr } = await workplace.check("merge", "--junit", "precious.json", "other.json");
+  expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining("would overwrite the results")]);
+  expect(workplace.read("precious.json")).toBe(before);
+});
+
 test("a command that is refused keeps the files of earlier results", async () => {
   const live = workplace.read("counter.ts").replace("sometimes:", 'fairness: "weak", eventually:');
   workplace.write("live.ts", live);

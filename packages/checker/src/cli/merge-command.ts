@@ -1,6 +1,6 @@
 /** `quorate-check merge` joins the results of several machines, as if one had done all the work. */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import * as z from "zod";
 import { openConsole } from "../report/console.ts";
 import { joinTables, reportMatrix } from "../report/matrix.ts";
@@ -65,6 +65,13 @@ const schema: z.ZodType<ShardResults> = z.object({
 });
 
 export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOptions, "junit"> = {}): ExitCode {
+  // The shell makes this of `--junit results/*.json`.
+  if (junit !== undefined && hasResults(junit)) {
+    throw new UserError(
+      EXIT.usage,
+      `--junit would overwrite the results in ${junit}. Name a file for the XML after it.`,
+    );
+  }
   const console = openConsole(false);
   const given = files.map((file) => ({ file, ...read(file) }));
   const loaded = given.filter(({ isUnloaded }) => isUnloaded !== true);
@@ -131,6 +138,15 @@ function withoutRepeats(all: readonly WorkResult[]): readonly WorkResult[] {
 /** The graver result counts, except that an incomplete one yields to each that is finished. */
 function replaces(code: ExitCode, other: ExitCode): boolean {
   return other === EXIT.incomplete || (code !== EXIT.incomplete && gravest([code, other]) === code);
+}
+
+function hasResults(file: string): boolean {
+  try {
+    // Reading a pipe or a terminal would wait.
+    return statSync(file).isFile() && readFileSync(file, "utf8").startsWith(`{"format":"${FORMAT}"`);
+  } catch {
+    return false;
+  }
 }
 
 function read(file: string): ShardResults {

@@ -6,7 +6,9 @@ import type { Progress } from "../run.ts";
 import { engineMakerOf, engineSupply } from "../workers/fresh-engine.ts";
 import { countsOf, doJob } from "./jobs.ts";
 import type { ThreadMessage, ThreadTask } from "./pool.ts";
-import { failureOf, sendable } from "../workers/thread.ts";
+import { failureOf, forbidExit, sendable } from "../workers/thread.ts";
+
+forbidExit();
 
 let enginesFor: ReturnType<typeof engineSupply> | null = null;
 

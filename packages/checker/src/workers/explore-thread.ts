@@ -5,10 +5,12 @@ import { parentPort, workerData } from "node:worker_threads";
 import { loadSpec } from "../catalog/load.ts";
 import { engineMakerOf, engineSupply } from "./fresh-engine.ts";
 import { runSpec } from "../run-spec.ts";
-import { failureOf, sendable } from "./thread.ts";
+import { failureOf, forbidExit, sendable } from "./thread.ts";
 import type { Progress } from "../run.ts";
 import type { Order, Share } from "./share.ts";
 import type { Task, TaskMessage } from "./task.ts";
+
+forbidExit();
 
 /** With fewer states for each thread, a thread would often have nothing to do in a level. */
 const STATES_A_PART = 1_000;

@@ -31,6 +31,13 @@ export function moduleAt(path: `${string}.ts`, from: string): URL {
   return new URL(from.endsWith(".js") ? path.replace(/\.ts$/, ".js") : path, from);
 }
 
+/** Makes `process.exit` an error of the spec's function that calls it. It would end this thread without a result. */
+export function forbidExit(): void {
+  process.exit = () => {
+    throw new Error("it calls process.exit, which would end the search without a verdict");
+  };
+}
+
 export function failureOf(error: unknown): Failure {
   if (error instanceof UserError) return { type: "user-error", message: error.message, exitCode: error.exitCode };
   return { type: "error", message: error instanceof Error ? (error.stack ?? error.message) : String(error) };
