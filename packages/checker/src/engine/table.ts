@@ -1,6 +1,6 @@
 import { withOwnBytes } from "../values/copy.ts";
 import { encode, faultOf } from "../values/encode.ts";
-import { compare } from "../values/equal.ts";
+import { compare, lastReordered } from "../values/equal.ts";
 import { deepFreeze } from "../values/freeze.ts";
 import { hasMetBytes } from "../values/hash.ts";
 import type { Hasher } from "../values/hash.ts";
@@ -60,7 +60,7 @@ export class Table<T> {
   intern(value: T): number {
     const id = this.#locate(value);
     if (id === ABSENT) return this.#add(value);
-    if (this.#isReordered) this.#hasher.fieldOrders.noteVariety();
+    if (this.#isReordered) this.#hasher.fieldOrders.noteVariety(lastReordered);
     return id;
   }
 

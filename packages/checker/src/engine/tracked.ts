@@ -244,8 +244,8 @@ class LogGuide implements Guide {
 /** What tells the branches of a function apart in its result: true or false, or the variables that an action changes. */
 function formOf(result: unknown): string {
   if (!Array.isArray(result)) return result === true ? "true" : "";
-  const last: unknown = result.at(-1);
-  return typeof last === "object" && last !== null ? Object.keys(last).join() : "";
+  const forms = result.map((way: unknown) => (typeof way === "object" && way !== null ? Object.keys(way).join() : ""));
+  return forms.length === 1 ? (forms[0] as string) : [...new Set(forms)].join(" ");
 }
 
 function areSameCalls(first: Call<unknown>, second: Call<unknown>): boolean {

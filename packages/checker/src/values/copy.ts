@@ -16,6 +16,11 @@ export function copyOf<T>(value: T, order: "reverse" | "same" = "reverse"): T {
   return copied(value, order === "reverse") as T;
 }
 
+/** The same, with only those records reversed that `isReversed` picks by their fields. */
+export function withReversed<T>(value: T, isReversed: (fields: readonly string[]) => boolean): T {
+  return copied(value, isReversed) as T;
+}
+
 const copies = new WeakMap<object, unknown>();
 
 /**
@@ -40,7 +45,7 @@ export function keepCopyByParts(record: object): void {
   copies.set(record, copy);
 }
 
-function copied(value: unknown, isReversed: boolean): unknown {
+function copied(value: unknown, isReversed: boolean | ((fields: readonly string[]) => boolean)): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) {
     const items: unknown[] = [];
@@ -51,7 +56,7 @@ function copied(value: unknown, isReversed: boolean): unknown {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) return value;
   const fields = Object.keys(value);
-  if (isReversed) fields.reverse();
+  if (typeof isReversed === "boolean" ? isReversed : isReversed(fields)) fields.reverse();
   const copy: { [field: string]: unknown } = {};
   for (let index = 0; index < fields.length; index++) {
     const field = fields[index] as string;

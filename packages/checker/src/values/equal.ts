@@ -1,17 +1,20 @@
 import { DEPTH_MAX } from "./encode.ts";
 
-/** Whether the order of fields matters to the caller, and whether it differed in some record. */
+/** Whether the order of fields matters to the caller, and the records in which it differed. */
 let comparesOrder = false;
-let reordered = false;
+const reordered: object[] = [];
+
+/** The records of the first value that had another order in the last call of `compare`. */
+export const lastReordered: readonly object[] = reordered;
 
 /** Like `isEqual`, and also tells whether some record has its fields in another order. */
 export function compare(a: unknown, b: unknown): "equal" | "reordered" | "different" {
-  reordered = false;
+  if (reordered.length > 0) reordered.length = 0;
   comparesOrder = true;
   const areEqual = isEqualAt(a, b, 0);
   comparesOrder = false;
   if (!areEqual) return "different";
-  return reordered ? "reordered" : "equal";
+  return reordered.length > 0 ? "reordered" : "equal";
 }
 
 /**
@@ -49,7 +52,7 @@ function areFieldsEqual(a: Fields, b: Fields, depth: number): boolean {
     const other = b[field];
     // Every record inherits something under this name.
     if ((other === undefined || field === "__proto__") && !Object.hasOwn(b, field)) return false;
-    if (order !== null && order[fields] !== field) reordered = true;
+    if (order !== null && order[fields] !== field && reordered.at(-1) !== a) reordered.push(a);
     if (!isEqualAt(a[field], other, depth)) return false;
     fields++;
   }

@@ -1,7 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { nodeId } from "@quorate/core";
+import type { Protocol, Signature } from "@quorate/core";
 import { afterAll, expect, test } from "vitest";
+import { cluster } from "../cluster/cluster.ts";
 import { model, value } from "../model/model.ts";
 import { run } from "../run.ts";
 import { runInParts } from "../testing/in-parts.ts";
@@ -15,7 +18,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 const place = (name: string) => ({ file: join(folder, name), identity: {} });
 
 /** Two branches, which make a record with these orders of fields at these depths. The first one then shows its first field. */
-function branches(orders: readonly [string, string], depths: readonly [number, number]) {
+function branches(orders: readonly Iterable<string>[], depths: readonly [number, number]) {
   const variables = { branch: value(-1), clock: value(0), record: value<Record<string, true>>({}), shown: value("") };
   return model(variables, {
     deadlock: "allowed",
@@ -24,7 +27,7 @@ function branches(orders: readonly [string, string], depths: readonly [number, n
       make: action(({ branch, clock }) => {
         const [order, depth] = [orders[branch], depths[branch]];
         if (order === undefined || depth === undefined || clock > depth) return undefined;
-        const record = Object.fromEntries(order.split("").map((name) => [name, true as const]));
+        const record = Object.fromEntries([...order].map((name) => [name, true as const]));
         return clock < depth ? { clock: clock + 1 } : { clock: clock + 1, record };
       }),
       work: action((s) => (s.branch === 0 ? { shown: Object.keys(s.record)[0] ?? "" } : undefined)),
@@ -49,6 +52,52 @@ test("a random choice is found in a branch that first runs deep in the search", 
   expect((await run(late, { statesMax: 101 + 1 })).failure?.error.message).toContain("action step is not pure");
 });
 
+test("it is also found if another way of the action comes after it", async () => {
+  let calls = 0;
+  const late = model(
+    { clock: value(0), backoff: value(0) },
+    {
+      actions: (action) => ({
+        step: action(({ clock }) => [...(clock < 100 ? [] : [{ backoff: calls++ }]), { clock: clock + 1 }]),
+      }),
+    },
+  );
+  expect((await run(late, { statesMax: 101 + 1 })).failure?.error.message).toContain("action step is not pure");
+});
+
+type Names = Readonly<Record<string, number>>;
+interface Collector extends Signature {
+  readonly durable: null;
+  readonly volatile: { readonly got: Names; readonly others: readonly Names[]; readonly isSame: boolean };
+}
+
+/** Ada notes two requests in their order of arrival, and then compares two of her records as texts. */
+function collector(others: readonly Names[], compared: (got: Names, others: readonly Names[]) => readonly unknown[]) {
+  const protocol: Protocol<Collector> = {
+    name: "collector",
+    initial: () => null,
+    start: () => ({ state: { durable: null, volatile: { got: {}, others, isSame: false } }, effects: [] }),
+    step(_, { durable, volatile }, input) {
+      const got = input.type === "request" ? { ...volatile.got, [input.request.type]: 1 } : volatile.got;
+      const [one, other] = compared(volatile.got, volatile.others).map((record) => JSON.stringify(record));
+      return { state: { durable, volatile: { ...volatile, got, isSame: one === other } }, effects: [] };
+    },
+  };
+  const to = [nodeId("ada")];
+  const clients = { one: { to, requests: [{ type: "a" }, { type: "a" }] }, other: { to, requests: [{ type: "b" }] } };
+  return cluster({ nodes: { ada: { protocol, config: null } }, clients });
+}
+
+test("a step that compares two records as texts fails if their order varies", async () => {
+  const { failure } = await run(collector([{ a: 1, b: 1 }], (got, [wanted]) => [got, wanted]));
+  expect(failure?.error.message).toContain("its result depends on the order of a record's fields");
+});
+
+test("it does not if only the order of other records varies", async () => {
+  const entry = { term: 1, index: 1 };
+  expect((await run(collector([entry, entry], (_, others) => others))).verdict).toBe("holds");
+});
+
 test.each([
   ["several orders before a checkpoint, and the dependence after it", waiters(0, 5)],
   ["the dependence before a checkpoint, and another order after it", branches(["ab", "ba"], [0, 8])],
@@ -64,6 +113,14 @@ test("several searches fail as one does, although each has met a single order", 
   const { verdict, failure } = await runInParts(subject, 2, 2);
   expect([verdict, failure?.isAmongThreads]).toEqual(["failed", true]);
   expect(failure?.error.message).toContain(ON_ORDER);
+});
+
+test("names with commas don't make two orders look alike", async () => {
+  const subject = branches(
+    ["a,b a b", "a b a,b"].map((names) => names.split(" ")),
+    [3, 3],
+  );
+  expect((await runInParts(subject, 2, 2)).verdict).toBe("failed");
 });
 
 test("several searches fail if one has met the dependence, and another one both orders", () => {

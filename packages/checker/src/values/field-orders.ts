@@ -1,3 +1,4 @@
+import { withReversed } from "./copy.ts";
 import type { ImpureError } from "./purity.ts";
 
 /** What a search has learnt about orders, as plain data. */
@@ -22,6 +23,10 @@ export interface Interned {
 export class FieldOrders {
   #vary = false;
   #dependent: ImpureError | null = null;
+  /** The kinds of records that this process has found in several orders, see `kindOf`. */
+  readonly #varying = new Set<string>();
+  /** The names of their fields, which are faster to look up. */
+  readonly #names = new Set<string>();
   /** The tables of the state space. Each adds itself. */
   readonly tables: Interned[] = [];
 
@@ -29,9 +34,18 @@ export class FieldOrders {
     return this.#dependent !== null;
   }
 
-  /** Equal values with different orders were found. @throws ImpureError if a function depends on the order */
-  noteVariety(): void {
+  /**
+   * Equal values with different orders were found.
+   *
+   * @param records those in one of the values that had another order
+   * @throws ImpureError if a function depends on the order
+   */
+  noteVariety(records: readonly object[] = []): void {
     this.#vary = true;
+    for (const fields of records.map(Object.keys)) {
+      this.#varying.add(kindOf(fields));
+      for (const field of fields) this.#names.add(field);
+    }
     if (this.#dependent !== null) throw this.#dependent;
   }
 
@@ -39,6 +53,25 @@ export class FieldOrders {
   noteDependence(error: ImpureError): void {
     this.#dependent ??= error;
     if (this.#vary) throw error;
+  }
+
+  /**
+   * A copy in which every second record of a kind whose order varies is reversed; null if no such kind occurs twice. If all are
+   * reversed, a function that compares two of them by `JSON.stringify` gives the same result as before.
+   */
+  unevenCopyOf<T>(value: T): T | null {
+    if (this.#varying.size === 0 || suspectsIn(value, this.#names) < 2) return null;
+    const isDue = new Set<string>();
+    let isUneven = false;
+    const copy = withReversed(value, (fields) => {
+      const kind = fields.every((field) => this.#names.has(field)) ? kindOf(fields) : "";
+      if (!this.#varying.has(kind)) return false;
+      const isSecond = isDue.delete(kind);
+      if (!isSecond) isDue.add(kind);
+      isUneven ||= isSecond;
+      return isSecond;
+    });
+    return isUneven ? copy : null;
   }
 
   save(): OrdersSeen {
@@ -52,4 +85,27 @@ export class FieldOrders {
     this.#vary ||= isVarying;
     this.#dependent ??= dependent;
   }
+}
+
+/** The number of records in the value that have several fields, all with one of the names. */
+function suspectsIn(value: unknown, names: ReadonlySet<string>): number {
+  if (typeof value !== "object" || value === null || value instanceof Uint8Array) return 0;
+  let suspects = 0;
+  if (Array.isArray(value)) {
+    for (const item of value) suspects += suspectsIn(item, names);
+    return suspects;
+  }
+  let fields = 0;
+  let isSuspect = true;
+  for (const field in value) {
+    fields++;
+    isSuspect &&= names.has(field);
+    suspects += suspectsIn((value as { readonly [field: string]: unknown })[field], names);
+  }
+  return isSuspect && fields > 1 ? suspects + 1 : suspects;
+}
+
+/** Records are of one kind if they have the same names of fields. */
+function kindOf(fields: readonly string[]): string {
+  return JSON.stringify(fields.toSorted());
 }

@@ -106,7 +106,10 @@ export function callTwice<I extends readonly unknown[], T>(
     throw new ImpureError(functionName, "it changes a byte string of its input", show(copies));
   }
   const second = attempt(functionName, inputs, () => atAnotherTime(() => call(...copies)));
-  if (isEqual(first, second)) return first;
+  if (isEqual(first, second)) {
+    if (orders !== undefined) callUneven(functionName, inputs, call, first, orders);
+    return first;
+  }
   if (!isEqual(inputs, copies)) {
     const difference = firstDifference(showAll(inputs), showAll(copies));
     throw new ImpureError(functionName, `it changes its input in place: ${difference}`, show(inputs));
@@ -116,6 +119,22 @@ export function callTwice<I extends readonly unknown[], T>(
   if (why !== ON_ORDER || orders === undefined) throw error;
   orders.noteDependence(error);
   return first;
+}
+
+/** A third call, if the input has records that the function could compare by their orders: see `FieldOrders.unevenCopyOf`. */
+function callUneven<I extends readonly unknown[], T>(
+  functionName: string,
+  inputs: I,
+  call: (...inputs: I) => T,
+  first: T,
+  orders: FieldOrders,
+): void {
+  const uneven = orders.unevenCopyOf(inputs);
+  if (uneven === null) return;
+  const third = attempt(functionName, uneven, () => call(...uneven));
+  if (isEqual(first, third)) return;
+  const difference = attempt(functionName, inputs, () => firstDifference(encode(first), encode(third)));
+  orders.noteDependence(new ImpureError(functionName, `${ON_ORDER}: ${difference}`, show(inputs)));
 }
 
 /**

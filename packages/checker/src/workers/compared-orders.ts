@@ -50,5 +50,5 @@ function namesIn(value: unknown): string {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return "";
   if (Array.isArray(value)) return value.map(namesIn).join("");
   const fields = Object.entries(value).filter(([, field]) => field !== undefined);
-  return `{${fields.map(([name, field]) => name + namesIn(field)).join()}}`;
+  return `{${fields.map(([name, field]) => JSON.stringify(name) + namesIn(field)).join()}}`;
 }
