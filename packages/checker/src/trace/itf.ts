@@ -4,7 +4,8 @@
  * `loop` is the index of the state that follows the last one, if the trace is a run without an end.
  *
  * Values that the format has no form for are written as `{"#unserializable": "..."}`, as it requires: null as the text `null`,
- * a byte string as `#` and hexadecimal digits. Plain lists become sequences, records stay records.
+ * a byte string as `#` and hexadecimal digits. Plain lists become sequences, records stay records. A spec's own name `#meta` or
+ * `#unserializable` gets one more `#` in front.
  */
 
 import type { Plain } from "@quorate/core";
@@ -54,27 +55,30 @@ export function toItf(trace: Trace, origin: TraceOrigin, loop?: number): unknown
       description: "A trace of Quorate's checker; replay it with `npx quorate-check replay`.",
       ...origin,
     },
-    vars: Object.keys(trace[0]?.state ?? {}),
+    vars: varsOf(trace),
     states: trace.map(toItfState),
     ...(loop === undefined ? {} : { loop }),
   };
 }
 
 function toItfState({ action: taken, state }: TraceStep, index: number): unknown {
-  const action = taken === null ? null : { name: taken.name, details: fields(taken.details, toValue) };
-  return { "#meta": { index, action }, ...fields(state, toValue) };
+  const action = taken === null ? null : { name: taken.name, details: toFields(taken.details) };
+  return { "#meta": { index, action }, ...toFields(state) };
 }
 
 /** The same as pieces of JSON text, one for each state, since all of it may be longer than a string can be. */
 export function* itfPieces(trace: Trace, origin: TraceOrigin, loop?: number): Generator<string> {
   const { states: _none, ...head } = toItf([], origin) as { readonly states: unknown };
-  const vars = Object.keys(trace[0]?.state ?? {});
-  yield `${JSON.stringify({ ...head, vars }, null, 1).slice(0, -2)},\n "states": [\n`;
+  yield `${JSON.stringify({ ...head, vars: varsOf(trace) }, null, 1).slice(0, -2)},\n "states": [\n`;
   for (const [index, step] of trace.entries()) {
     const isLast = index === trace.length - 1;
     yield `${JSON.stringify(toItfState(step, index))}${isLast ? "" : ","}\n`;
   }
   yield ` ]${loop === undefined ? "" : `,\n "loop": ${loop}`}\n}\n`;
+}
+
+function varsOf(trace: Trace): readonly string[] {
+  return Object.keys(trace[0]?.state ?? {}).map(toName);
 }
 
 /** Reads a trace in the format. @throws z.ZodError, RangeError or NotPlainError if `toItf` did not write it */
@@ -87,8 +91,8 @@ export function fromItf(json: unknown): {
   const parsed = itf.parse(json);
   const { format: _format, description: _description, mutant, ...origin } = parsed["#meta"];
   const trace = parsed.states.map(({ "#meta": { action: taken }, ...state }) => ({
-    action: taken === null ? null : { name: taken.name, details: fields(taken.details, fromValue) },
-    state: fields(state, fromValue),
+    action: taken === null ? null : { name: taken.name, details: fromFields(taken.details) },
+    state: fromFields(state),
   }));
   // A replay compares encodings, and values that are nested too deeply have none.
   for (const step of trace) for (const part of [step.action, step.state]) encode(part);
@@ -100,7 +104,7 @@ function toValue(value: Plain): unknown {
   if (value === null) return { "#unserializable": "null" };
   if (value instanceof Uint8Array) return { "#unserializable": `#${Buffer.from(value).toString("hex")}` };
   if (typeof value !== "object") return value;
-  return isArray(value) ? value.map(toValue) : fields(value, toValue);
+  return isArray(value) ? value.map(toValue) : toFields(value);
 }
 
 function fromValue(value: unknown): Plain {
@@ -110,12 +114,26 @@ function fromValue(value: unknown): Plain {
   const special = (value as { readonly "#unserializable"?: unknown })["#unserializable"];
   if (special === "null") return null;
   if (typeof special === "string") return new Uint8Array(Buffer.from(special.slice(1), "hex"));
-  return fields(value as { readonly [field: string]: unknown }, fromValue);
+  return fromFields(value as Fields<unknown>);
 }
 
-function fields<T, R>(
-  record: { readonly [field: string]: T },
-  convert: (value: T) => R,
-): { readonly [field: string]: R } {
-  return Object.fromEntries(Object.entries(record).map(([field, value]) => [field, convert(value)]));
+type Fields<T> = { readonly [field: string]: T };
+
+/** Names with a meaning in the format, and those that they become. */
+const RESERVED = /^#+(?:meta|unserializable)$/;
+
+function toName(field: string): string {
+  return RESERVED.test(field) ? `#${field}` : field;
+}
+
+function fromName(name: string): string {
+  return RESERVED.test(name.slice(1)) && name.startsWith("#") ? name.slice(1) : name;
+}
+
+function toFields(record: Fields<Plain>): Fields<unknown> {
+  return Object.fromEntries(Object.entries(record).map(([field, value]) => [toName(field), toValue(value)]));
+}
+
+function fromFields(record: Fields<unknown>): Fields<Plain> {
+  return Object.fromEntries(Object.entries(record).map(([name, value]) => [fromName(name), fromValue(value)]));
 }
