@@ -30,7 +30,11 @@ describe("the transport", () => {
       [C, ["http://gone:1"]],
       [D, ["http://new:1"]],
     ]);
-    expect(await rig.turn({ leader: null })).toEqual([`peer ${B} at http://moved:1`, `peer ${D} at http://new:1`]);
+    // The move may yet be refused.
+    expect(await rig.turn({ leader: null })).toEqual([
+      `peer ${B} at http://moved:1 http://${B}:1`,
+      `peer ${D} at http://new:1`,
+    ]);
     // Between two memberships, even removed members may still count.
     expect(await rig.turn({ isSettled: false })).toEqual([`peer ${C} at http://gone:1`]);
   });

@@ -126,15 +126,13 @@ export class AddressBook {
     const listed = this.#listed();
     const members = listed.length === 0 ? this.#options.identity.members : listed;
     const addresses = new Map<MemberId, Urls>(members.map(({ id, peerUrls }) => [id, peerUrls]));
+    // It is unknown which addresses are right, so all are tried in turn, and a certificate for any of them is accepted.
+    const of = (id: MemberId): Urls => addresses.get(id) ?? [];
     for (const [id, peerUrls] of this.#options.replication().loggedAddresses) {
-      if (addresses.has(id) || !view.isSettled || takesPart(id, view)) addresses.set(id, peerUrls);
+      if (addresses.has(id) || !view.isSettled || takesPart(id, view)) addresses.set(id, joined(peerUrls, of(id)));
     }
-    // It is unknown which addresses are newer, so all are tried in turn, and a certificate for any of them is accepted.
-    const add = (id: MemberId, urls: Urls): void => {
-      addresses.set(id, [...new Set([...(addresses.get(id) ?? []), ...urls])]);
-    };
-    for (const [id, peerUrls] of this.#heard) add(id, peerUrls);
-    for (const [id, peerUrls] of this.#told) if (addresses.has(id)) add(id, peerUrls);
+    for (const [id, peerUrls] of this.#heard) addresses.set(id, joined(of(id), peerUrls));
+    for (const [id, peerUrls] of this.#told) if (addresses.has(id)) addresses.set(id, joined(of(id), peerUrls));
     return addresses;
   }
 
@@ -159,4 +157,8 @@ export class AddressBook {
     for (const id of this.#peers.keys()) this.ask(nodeId(id));
     for (const urls of unknown) this.ask({ urls });
   }
+}
+
+function joined(first: Urls, second: Urls): Urls {
+  return [...new Set([...first, ...second])];
 }

@@ -86,3 +86,22 @@ test("a member comes back after all others have moved", async () => {
   await cluster.run("m3");
   await expectNeeded("m3", "m2");
 });
+
+test("a move that was refused does not keep members apart after a restart", async () => {
+  cluster = await LocalCluster.start(2);
+  const { member } = cluster.node("m1");
+  for (const [name, other] of [
+    ["m1", "m2"],
+    ["m2", "m1"],
+  ] as const) {
+    const moved = await member.updateMember(
+      cluster.node(name).member.memberId,
+      cluster.optionsOf(other).advertisePeerUrls,
+    );
+    expect(moved).toMatchObject({ ok: false, error: "peerUrlExists" });
+  }
+  for (const name of ["m1", "m2"]) await cluster.stop(name);
+  await Promise.all([cluster.run("m1"), cluster.run("m2")]);
+  await cluster.write("m1", "key", "written");
+  expect(await read(cluster.node("m2"), "key")).toBe("written");
+});

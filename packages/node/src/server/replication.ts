@@ -200,8 +200,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#view = runnable.view(this.#config, stateOf(this.#shell.state));
     this.#told = this.store;
     this.#hasMembers = membersOf(this.store).length > 0;
-    const commands = runnable.deliveries(durable, 0, this.#view.lastIndex).flatMap(({ command }) => commandIn(command));
-    this.#logged = { end: this.#view.lastIndex, addresses: addressesIn(commands) };
+    const end = this.#view.lastIndex;
+    const logged = (after: number, through: number): readonly Plain[] =>
+      runnable.deliveries(durable, after, through).flatMap(({ command }) => commandIn(command));
+    this.#logged = { end, addresses: addressesIn(logged(0, applied), logged(applied, end), membersOf(this.store)) };
   }
 
   /** The latest state on the disk. */
