@@ -200,10 +200,14 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#view = runnable.view(this.#config, stateOf(this.#shell.state));
     this.#told = this.store;
     this.#hasMembers = membersOf(this.store).length > 0;
-    const end = this.#view.lastIndex;
+    this.#logged = { end: this.#view.lastIndex, addresses: this.#addressesIn(durable) };
+  }
+
+  /** Not in the constructor: a closure there would keep `durable` for good, with its log and the pages of its snapshot. */
+  #addressesIn(durable: S["durable"]): ReadonlyMap<MemberId, readonly string[]> {
     const logged = (after: number, through: number): readonly Plain[] =>
-      runnable.deliveries(durable, after, through).flatMap(({ command }) => commandIn(command));
-    this.#logged = { end, addresses: addressesIn(logged(0, applied), logged(applied, end), membersOf(this.store)) };
+      this.#options.runnable.deliveries(durable, after, through).flatMap(({ command }) => commandIn(command));
+    return addressesIn(logged(0, this.applied), logged(this.applied, this.#view.lastIndex), membersOf(this.store));
   }
 
   /** The latest state on the disk. */
