@@ -6,6 +6,7 @@
 import type { Plain } from "@quorate/core";
 import type { TlsIdentity } from "../security/tls.ts";
 import { Asks } from "./asks.ts";
+import { ChannelLog } from "./channel-log.ts";
 import { dial } from "./dial.ts";
 import type { Dialled } from "./dial.ts";
 import { FrameError, frameOf } from "./frames.ts";
@@ -53,7 +54,9 @@ export class Channel {
   readonly #options: ChannelOptions;
   readonly #queue = new SendQueue();
   readonly #asks = new Asks();
+  readonly #log: ChannelLog;
   #state: State = { type: "idle" };
+  #urls: readonly string[];
   /** The address that is tried, and the errors of earlier ones in this round. */
   #url = 0;
   #errors: PeerError[] = [];
@@ -63,8 +66,6 @@ export class Channel {
   #isBypassed = false;
   /** When an attempt last began early, since the peer had connected. */
   #peerUpAt = -Infinity;
-  /** For each address, the last reason logged, so that a peer that stays down is not logged for each attempt. */
-  readonly #complaints = new Map<string, string>();
   #isFlushDue = false;
   #pings: Pings | null = null;
   #sent = 0;
@@ -78,6 +79,8 @@ export class Channel {
 
   constructor(options: ChannelOptions) {
     this.#options = options;
+    this.#urls = options.urls;
+    this.#log = new ChannelLog(options.log, options.hello);
   }
 
   get isOpen(): boolean {
@@ -125,6 +128,13 @@ export class Channel {
   /** Starts to connect, unless it has. */
   start(): void {
     if (this.#state.type === "idle") this.#connect();
+  }
+
+  /** Takes the peer's new addresses if it is connected to one of them. Returns whether it is. */
+  continueWith(urls: readonly string[]): boolean {
+    const isKept = this.#state.type === "open" && urls.includes(this.#state.url);
+    if (isKept) this.#urls = urls;
+    return isKept;
   }
 
   /**
@@ -236,8 +246,8 @@ export class Channel {
   }
 
   #connect(): void {
-    const { urls, hello, limits, tls, introduction } = this.#options;
-    const url = urls[this.#url];
+    const { hello, limits, tls, introduction } = this.#options;
+    const url = this.#urls[this.#url];
     if (url === undefined) {
       this.#onRoundFailed();
       const now = performance.now();
@@ -278,15 +288,13 @@ export class Channel {
   }
 
   #onOpen(dialled: Dialled, url: string, features: readonly string[]): void {
-    const { log, hello, limits } = this.#options;
     this.#state = { type: "open", dialled, url, since: performance.now(), features };
     this.#failingSince = null;
     this.#isBypassed = false;
     this.#errors = [];
-    this.#complaints.clear();
-    log.debug({ ...nameOf(hello), url }, "connected to a peer");
+    this.#log.onOpen(url);
     this.#pings = new Pings({
-      limits,
+      limits: this.#options.limits,
       send: () => {
         this.#queue.push({ frame: PING, number: null });
         this.#flushSoon();
@@ -347,7 +355,7 @@ export class Channel {
     if (state.type === "closed") return;
     this.#stopPings();
     this.#countBytes();
-    this.#complain(url, error);
+    this.#log.onEnd(url, error);
     this.#errors.push(new PeerError(error.code, `${url}: ${error.message}`));
     this.#state = { type: "idle" };
     if (state.type === "open") {
@@ -386,14 +394,4 @@ export class Channel {
     for (const { frame, number } of this.#queue.clear()) if (number === null && frame !== PING) this.#drop();
     this.#asks.failAll(sent, unsent);
   }
-
-  #complain(url: string, { code, message }: PeerError): void {
-    if (this.#complaints.get(url) === message) return;
-    this.#complaints.set(url, message);
-    this.#options.log.warn({ ...nameOf(this.#options.hello), url, code, reason: message }, "no connection to a peer");
-  }
-}
-
-function nameOf(hello: Hello): object {
-  return hello.type === "member" ? { peer: hello.to, channel: hello.channel } : {};
 }

@@ -78,10 +78,13 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       const known = peers.get(peer);
       if (isClosed || (known !== undefined && isSameList(known.urls, urls))) return;
       // Incoming connections stay, since it is the same member at another address.
-      known?.prompt.close(`${peer} has other addresses now`);
-      known?.bulk.close(`${peer} has other addresses now`);
-      const prompt = channelTo(peer, urls, "prompt");
-      peers.set(peer, { urls, prompt, bulk: channelTo(peer, urls, "bulk") });
+      const renewed = (name: ChannelName): Channel => {
+        if (known?.[name].continueWith(urls) === true) return known[name];
+        known?.[name].close(`${peer} has other addresses now`);
+        return channelTo(peer, urls, name);
+      };
+      const prompt = renewed("prompt");
+      peers.set(peer, { urls, prompt, bulk: renewed("bulk") });
       prompt.start();
     },
 

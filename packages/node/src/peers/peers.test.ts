@@ -160,6 +160,19 @@ test("addresses are tried in turn, and may change", async () => {
   expect(b.got).toHaveLength(0);
 });
 
+test("a connection stays if its address is among the new ones, which are tried once it breaks", async () => {
+  const [a, b, c] = [await openMember("a"), await openMember("b"), await openMember("b")];
+  acquaint(a, b);
+  c.peers.setPeer(a.id, [a.url]);
+  await until(() => isConnected(a, b));
+  a.peers.send(b.id, 1);
+  a.peers.setPeer(b.id, [c.url, b.url]);
+  expect(isConnected(a, b)).toBe(true);
+  await until(() => b.got.length === 1);
+  await b.peers.close();
+  await until(() => a.peers.send(b.id, 2) && c.got.length > 0);
+});
+
 test("a removed member is told so when it connects, an unknown one is not", async () => {
   const told: string[] = [];
   const onRemoved = (by: NodeId, applied: number) => void told.push(`${by} ${applied}`);
