@@ -1,12 +1,13 @@
 /** Members pass on which directories they have seen. */
 
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { IdentityError } from "../server/identity.ts";
 import { HEARD_FILE, HeardDirectories, readHeard } from "./heard.ts";
 import type { Directories, HeardOptions } from "./heard.ts";
+import { openHeard } from "./open.ts";
 import { newRecord } from "./record.ts";
 
 function recordWith(met: { readonly [member: string]: string }) {
@@ -79,9 +80,28 @@ test("an exchange is not done if its result could not be written", async () => {
   expect(failures).toContain("the disk is full");
 });
 
-test("the file may be missing, but not damaged", () => {
+function newFolder() {
   const folder = mkdtempSync(join(tmpdir(), "quorate-heard-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+test("a file that can't be written gives one warning, and is written when it can be", async () => {
+  const [folder, warn] = [newFolder(), vi.fn()];
+  const peers = { ask: () => Promise.resolve({ m3: ["x"] }), status: () => [] };
+  const heard = openHeard(folder, recordWith({}), () => peers, { warn, debug: () => undefined });
+  const obstacle = join(folder, `${HEARD_FILE}.new`);
+  mkdirSync(obstacle);
+  expect([await heard.exchange("other"), await heard.exchange("other")]).toEqual([false, false]);
+  expect(warn.mock.calls).toMatchObject([
+    [{ file: join(folder, HEARD_FILE) }, expect.stringContaining("can't be written")],
+  ]);
+  rmdirSync(obstacle);
+  expect([await heard.exchange("other"), readHeard(folder)]).toEqual([true, { m3: ["x"] }]);
+});
+
+test("the file may be missing, but not damaged", () => {
+  const folder = newFolder();
   expect(readHeard(folder)).toEqual({});
   writeFileSync(join(folder, HEARD_FILE), '{"m3": 1}');
   expect(() => readHeard(folder)).toThrow(IdentityError);

@@ -2,6 +2,7 @@
 
 import { join } from "node:path";
 import { nodeId } from "@quorate/core";
+import { errorText } from "@quorate/core/words";
 import type { PeerLog, Peers } from "../peers/index.ts";
 import type { NodeOptions } from "../config/options.ts";
 import { namesOtherFounders } from "../server/bootstrap.ts";
@@ -48,13 +49,23 @@ export function openHeard(
   dataDir: string,
   record: AdmissionRecord,
   peers: () => Pick<Peers, "ask" | "status"> | null,
-  log: Pick<PeerLog, "debug">,
+  log: Pick<PeerLog, "debug" | "warn">,
 ): HeardDirectories {
+  const file = join(dataDir, HEARD_FILE);
+  let isFailing = false;
   return new HeardDirectories({
     record,
     heard: readHeard(dataDir),
     write: (heard) => {
-      writeWhole(join(dataDir, HEARD_FILE), heard);
+      try {
+        writeWhole(file, heard);
+        isFailing = false;
+      } catch (error) {
+        const text = "a file can't be written: until it can, this member may not join, or help others to join";
+        if (!isFailing) log.warn({ file, reason: errorText(error) }, text);
+        isFailing = true;
+        throw error;
+      }
     },
     ask: (to, question) =>
       peers()?.ask(nodeId(to), question, EXCHANGE_MS) ?? Promise.reject(new Error("the member is starting")),
