@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
-import { revisionOf } from "./store/index.ts";
+import { membersOf, revisionOf } from "./store/index.ts";
 import { put } from "./store/testing/requests.ts";
 import { LocalCluster } from "./testing/local-cluster.ts";
 import { read, valueAt } from "./testing/reads.ts";
@@ -21,6 +21,13 @@ test("every member can read what another has written, whichever leads", async ()
     expect(result).toMatchObject({ ok: true, value: { type: "put" } });
     for (const other of cluster.names) expect(await read(cluster.node(other), "key")).toBe(name);
   }
+});
+
+test("the first read of a new cluster finds the founders in the list", async () => {
+  cluster = await LocalCluster.start(1);
+  const { member } = cluster.node("m1");
+  await cluster.eventually("a read has passed", () => member.linearize().then(() => true));
+  expect(membersOf(member.store())).toMatchObject([{ id: member.memberId }]);
 });
 
 test("a stopping leader transfers leadership, and restarts with all data", async () => {

@@ -17,6 +17,10 @@ import type { ReplicationListener } from "./replication-listener.ts";
 import type { Replication } from "./replication-types.ts";
 
 const leader = nodeId("00000000000000b2");
+const founded = after({
+  type: "membersInit",
+  members: [{ id: leader, name: "m2", peerUrls: [], clientUrls: [], isLearner: false }],
+});
 
 const never = (): Promise<never> => new Promise(() => undefined);
 const done: Replication["propose"] = () => Promise.resolve({ ok: true, value: { type: "done" }, revision: 1 });
@@ -48,7 +52,7 @@ function follower(
     keepsAcknowledged: true,
     acknowledgedBy: () => null,
     followers: change.followers ?? (() => null),
-    store: change.store ?? storeMachine.initial,
+    store: change.store ?? founded,
     applied: 0,
     appliedThrough: 0,
     committedMembers: [],
@@ -216,10 +220,9 @@ test("the leader is not asked for a change that the protocol can't make, since i
 
 test("a member sends a snapshot without a leader, but not an empty one of a store that has not begun", async () => {
   const linearize = () => Promise.reject(new Error("There is no leader."));
-  await expect(follower(never, { linearize }).member.snapshot()).rejects.toThrow("There is no leader.");
-  const members = [{ id: leader, name: "m2", peerUrls: [], clientUrls: [], isLearner: false }];
-  const { member } = follower(never, { linearize, store: after({ type: "membersInit", members }) });
-  await expect(member.snapshot()).rejects.toThrow("Nothing is stored here.");
+  const snapshotOf = (store: Replication["store"]) => follower(never, { linearize, store }).member.snapshot();
+  await expect(snapshotOf(storeMachine.initial)).rejects.toThrow("There is no leader.");
+  await expect(snapshotOf(founded)).rejects.toThrow("Nothing is stored here.");
 });
 
 const LONG_KEY = "k".repeat(1024 * 1024);

@@ -176,7 +176,7 @@ export class Member implements Backend {
   }
 
   linearize(): Promise<void> {
-    const passed = this.#replication.linearize();
+    const passed = this.#membership.linearize();
     // The caller gets the error by the same promise.
     passed.catch(() => {
       this.#options.events.onReadFailed();

@@ -70,6 +70,22 @@ test("a single member answers an addition before the new member runs, and others
   }
 });
 
+test.each<[string, (of: Rig["membership"]) => Promise<unknown>, readonly string[]]>([
+  ["an added learner", (of) => of.add(["http://new:1"], true), ["propose memberAdd"]],
+  ["an added voter", (of) => of.add(["http://new:1"], false), ["propose memberAdd"]],
+  ["a move", (of) => of.update(B, ["http://new:1"]), ["propose memberUpdate"]],
+  ["a removal", (of) => of.remove(C), ["propose memberRemove"]],
+  ["a promotion", (of) => of.promote(C), ["propose memberPromote"]],
+])("in a new cluster, %s waits until the founders are in the list", async (_, change, proposed) => {
+  const rig = new Rig(founders);
+  rig.clientUrls = null;
+  const proposals = async () => (await rig.turn({ leader: nodeId(B) })).filter((done) => done.startsWith("propose"));
+  void change(rig.membership);
+  expect(await proposals()).toEqual([]);
+  rig.list(...founders);
+  expect(await proposals()).toEqual(proposed);
+});
+
 test("a member publishes its client URLs once they are known", async () => {
   const rig = new Rig(founders).list(...founders);
   rig.clientUrls = null;

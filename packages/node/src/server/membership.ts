@@ -66,6 +66,7 @@ export class Membership {
 
   async add(peerUrls: readonly string[], isLearner: boolean): Promise<MembershipResult> {
     if (isLearner && this.#options.replication().hasNoLearners) throw new MemberError("noLearners");
+    await this.#founded();
     if (!isLearner) await this.#demand({ type: "addVoter" });
     const id = memberIdOf(peerUrls, this.#options.token, Date.now() / 1000);
     const member: Member = { id, name: "", peerUrls, clientUrls: [], isLearner };
@@ -83,8 +84,9 @@ export class Membership {
     return await this.#change({ type: "memberRemove", id }, null, isDone);
   }
 
-  update(id: MemberId, peerUrls: readonly string[]): Promise<MembershipResult> {
-    return this.#change({ type: "memberUpdate", id, peerUrls }, id);
+  async update(id: MemberId, peerUrls: readonly string[]): Promise<MembershipResult> {
+    await this.#founded();
+    return await this.#change({ type: "memberUpdate", id, peerUrls }, id);
   }
 
   async promote(id: MemberId): Promise<MembershipResult> {
@@ -214,9 +216,21 @@ export class Membership {
     return isRemoved(this.#options.replication().store, id);
   }
 
+  /** Like that of `Replication`, and also waits for the founders: a new cluster has a leader a moment before it has a list. */
+  linearize(): Promise<void> {
+    const passed = this.#options.replication().linearize();
+    const isFounded = (): boolean => this.#members().length > 0;
+    return isFounded() ? passed : passed.then(() => this.#until(isFounded, false));
+  }
+
+  /** Waits for the founders. If another member got into the list first, they would be left out for good. */
+  async #founded(): Promise<void> {
+    if (this.#members().length === 0) await this.linearize();
+  }
+
   /** The current list, and not the possibly outdated one of this member. */
   async #latest(): Promise<readonly Member[]> {
-    await this.#options.replication().linearize();
+    await this.linearize();
     return this.#members();
   }
 
