@@ -66,6 +66,23 @@ test.each([
   expect(failure?.trace.length).toBe((found?.steps ?? 0) + 1);
 });
 
+test.each([
+  ["while they are listed blames their number", true, "there are more than 65536 successors"],
+  ["after one is chosen blames the call", false, "it has not returned"],
+])("with very many successors, a stop %s", async (_, isListing, message) => {
+  const subject = model(
+    { a: value<number>(0) },
+    {
+      actions: (action) => ({
+        many: action(() => Array.from({ length: 2 ** 16 + 1 }, () => ({ a: 1 }))),
+        last: action(() => (isListing ? endless() : undefined)),
+      }),
+      always: { isAny: ({ a }) => a === 0 || endless() },
+    },
+  );
+  expect((await simulateWith(watchdog, subject, { runsMax: 1 })).failure?.error.message).toBe(message);
+});
+
 const isSmall = ({ a }: { readonly [name: string]: unknown }): boolean => (a as number) < 7;
 
 test("an endless call that only a shorter path meets leaves the shortest trace so far", async () => {

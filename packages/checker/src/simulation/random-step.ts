@@ -1,10 +1,12 @@
 /** Chooses a random successor of a state. */
 
 import { EverySuccessor } from "../engine/every-successor.ts";
+import { tooMany } from "../engine/fault.ts";
 import type { FingerprintedCursor, System } from "../engine/system.ts";
 import { emptyCursor, firstFalse } from "../engine/system.ts";
 import type { Notes } from "../engine/notes.ts";
 import { Quiescence } from "../engine/quiescence.ts";
+import { SUCCESSORS_MAX } from "../engine/trace-log.ts";
 import { scrambled } from "../values/hash.ts";
 
 /** Actions are up to 2^6 times as likely as others. */
@@ -39,6 +41,8 @@ export class RandomStep extends EverySuccessor {
   /** A number for each step of a run. */
   #draw = 0;
   #least = Number.POSITIVE_INFINITY;
+  /** What the choice in progress is among. */
+  #among: "initial states" | "successors" | null = null;
 
   constructor(system: System) {
     super();
@@ -60,9 +64,16 @@ export class RandomStep extends EverySuccessor {
     this.mayBeQuiescent = !isInitial;
     this.#least = Number.POSITIVE_INFINITY;
     this.#draw = scrambled(this.#draw + 1);
+    this.#among = isInitial ? "initial states" : "successors";
     if (isInitial) this.#system.initial(this);
     else this.#system.successors(this);
+    this.#among = null;
     return this.count > 0;
+  }
+
+  /** The error for a choice that was stopped when it had seen more states than a search allows, or null. */
+  get excess(): Error | null {
+    return this.#among !== null && this.count > SUCCESSORS_MAX ? tooMany(this.#among) : null;
   }
 
   emit(length: number, lo: number, hi: number, notes: Notes, action: number, detail: number): boolean {

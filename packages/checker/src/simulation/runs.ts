@@ -70,6 +70,11 @@ export class Runs {
     }
   }
 
+  /** Ends all runs, since a step took too long. `late` blames the function that was called last. */
+  onLate(late: string): void {
+    this.fault = { type: "failed", error: this.#step.excess ?? new Error(late) };
+  }
+
   #begin(): void {
     this.path = [];
     this.#isRunning = true;

@@ -121,7 +121,7 @@ export async function simulateWith(
     runs.path = [];
     late = watchdog(() => assertCanBegin(system));
   }
-  if (late !== null) runs.fault = { type: "failed", error: new Error(late) };
+  if (late !== null) runs.onLate(late);
   const misspelt = runs.fault === null ? strayTimeout(system.timers()) : null;
   if (misspelt !== null) throw new SubjectError(misspelt, true);
   coverage.note(runs.seed);
