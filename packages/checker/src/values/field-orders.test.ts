@@ -88,8 +88,9 @@ function collector(others: readonly Names[], compared: (got: Names, others: read
   return cluster({ nodes: { ada: { protocol, config: null } }, clients });
 }
 
-test("a step that compares two records as texts fails if their order varies", async () => {
-  const { failure } = await run(collector([{ a: 1, b: 1 }], (got, [wanted]) => [got, wanted]));
+test.each([1, 2, 3, 4])("a step fails if it compares records as texts whose order varies, %i apart", async (length) => {
+  const others = Array.from({ length }, () => ({ a: 1, b: 1 }));
+  const { failure } = await run(collector(others, (got, all) => [got, all.at(-1)]));
   expect(failure?.error.message).toContain("its result depends on the order of a record's fields");
 });
 

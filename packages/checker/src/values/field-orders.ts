@@ -15,6 +15,8 @@ export interface Interned {
   readonly hi: Int32Array;
 }
 
+const NO_COPIES: readonly never[] = [];
+
 /**
  * Tracks whether the order of fields matters in one state space. Values that differ only in this order count as equal. So a
  * function that depends on the order is harmless if all equal values have the same one, for instance `JSON.stringify` on
@@ -56,22 +58,30 @@ export class FieldOrders {
   }
 
   /**
-   * A copy in which every second record of a kind whose order varies is reversed; null if no such kind occurs twice. If all are
-   * reversed, a function that compares two of them by `JSON.stringify` gives the same result as before.
+   * Copies in which some records of a kind whose order varies are reversed; none if no such kind occurs twice. If all are reversed,
+   * a function that compares two of them by `JSON.stringify` gives the same result as before. Each copy goes by one bit of the
+   * records' numbers, so for any two there is a copy that reverses only one.
    */
-  unevenCopyOf<T>(value: T): T | null {
-    if (this.#varying.size === 0 || suspectsIn(value, this.#names) < 2) return null;
-    const isDue = new Set<string>();
-    let isUneven = false;
-    const copy = withReversed(value, (fields) => {
-      const kind = fields.every((field) => this.#names.has(field)) ? kindOf(fields) : "";
-      if (!this.#varying.has(kind)) return false;
-      const isSecond = isDue.delete(kind);
-      if (!isSecond) isDue.add(kind);
-      isUneven ||= isSecond;
-      return isSecond;
-    });
-    return isUneven ? copy : null;
+  unevenCopiesOf<T>(value: T): readonly T[] {
+    if (this.#varying.size === 0 || suspectsIn(value, this.#names) < 2) return NO_COPIES;
+    const copies: T[] = [];
+    const counts = new Map<string, number>();
+    let most = 0;
+    let bit = 1;
+    do {
+      counts.clear();
+      const copy = withReversed(value, (fields) => {
+        const kind = fields.every((field) => this.#names.has(field)) ? kindOf(fields) : "";
+        if (!this.#varying.has(kind)) return false;
+        const number = counts.get(kind) ?? 0;
+        counts.set(kind, number + 1);
+        most = Math.max(most, number);
+        return (number & bit) !== 0;
+      });
+      if (most > 0) copies.push(copy);
+      bit *= 2;
+    } while (bit <= most);
+    return copies;
   }
 
   save(): OrdersSeen {

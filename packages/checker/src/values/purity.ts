@@ -121,7 +121,7 @@ export function callTwice<I extends readonly unknown[], T>(
   return first;
 }
 
-/** A third call, if the input has records that the function could compare by their orders: see `FieldOrders.unevenCopyOf`. */
+/** Further calls, if the input has records that the function could compare by their orders: see `FieldOrders.unevenCopiesOf`. */
 function callUneven<I extends readonly unknown[], T>(
   functionName: string,
   inputs: I,
@@ -129,12 +129,12 @@ function callUneven<I extends readonly unknown[], T>(
   first: T,
   orders: FieldOrders,
 ): void {
-  const uneven = orders.unevenCopyOf(inputs);
-  if (uneven === null) return;
-  const third = attempt(functionName, uneven, () => call(...uneven));
-  if (isEqual(first, third)) return;
-  const difference = attempt(functionName, inputs, () => firstDifference(encode(first), encode(third)));
-  orders.noteDependence(new ImpureError(functionName, `${ON_ORDER}: ${difference}`, show(inputs)));
+  for (const uneven of orders.unevenCopiesOf(inputs)) {
+    const other = attempt(functionName, uneven, () => call(...uneven));
+    if (isEqual(first, other)) continue;
+    const difference = attempt(functionName, inputs, () => firstDifference(encode(first), encode(other)));
+    orders.noteDependence(new ImpureError(functionName, `${ON_ORDER}: ${difference}`, show(inputs)));
+  }
 }
 
 /**
