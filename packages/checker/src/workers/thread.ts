@@ -33,9 +33,14 @@ export function moduleAt(path: `${string}.ts`, from: string): URL {
 
 /** Makes `process.exit` an error of the spec's function that calls it. It would end this thread without a result. */
 export function forbidExit(): void {
+  const exit = process.exit.bind(process);
   process.exit = () => {
     throw new Error("it calls process.exit, which would end the search without a verdict");
   };
+  // Node itself calls it to end a thread after an uncaught error.
+  process.once("uncaughtExceptionMonitor", () => {
+    process.exit = exit;
+  });
 }
 
 export function failureOf(error: unknown): Failure {
