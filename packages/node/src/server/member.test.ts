@@ -211,10 +211,16 @@ test("a change that a leader has allowed holds up the next one also in a later t
   expect(await second).toEqual({ type: "no", fault: "memberChanging" });
 });
 
-test("the leader is not asked for a change that the protocol can't make, since it would hold up the next one", async () => {
+test.each<[string, (member: Member) => Promise<unknown>]>([
+  ["add a voter", (member) => member.addMember(["http://127.0.0.1:1"], false)],
+  ["add a learner", (member) => member.addMember(["http://127.0.0.1:1"], true)],
+  ["remove a member", (member) => member.removeMember(leader)],
+  ["promote a learner", (member) => member.promoteMember(leader)],
+])("no leader is needed to say that the protocol can't %s", async (_, change) => {
   const ask = vi.fn(() => Promise.resolve({ type: "yes" }));
-  const { member } = follower(ask, { hasFixedMembers: true });
-  await expect(member.addMember(["http://127.0.0.1:1"], false)).rejects.toMatchObject({ fault: "fixedMembers" });
+  const linearize = () => Promise.reject(new Error("There is no leader."));
+  const { member } = follower(ask, { hasFixedMembers: true, linearize });
+  await expect(change(member)).rejects.toMatchObject({ fault: "fixedMembers" });
   expect(ask).not.toHaveBeenCalled();
 });
 

@@ -66,6 +66,7 @@ export class Membership {
 
   async add(peerUrls: readonly string[], isLearner: boolean): Promise<MembershipResult> {
     if (isLearner && this.#options.replication().hasNoLearners) throw new MemberError("noLearners");
+    this.#demandChangeable();
     await this.#founded();
     if (!isLearner) await this.#demand({ type: "addVoter" });
     const id = memberIdOf(peerUrls, this.#options.token, Date.now() / 1000);
@@ -77,6 +78,7 @@ export class Membership {
   }
 
   async remove(id: MemberId): Promise<MembershipResult> {
+    this.#demandChangeable();
     if ((await this.#latest()).some((member) => member.id === id)) await this.#demand({ type: "remove", id });
     // A member that removes itself may never see the end of the change, and must still answer.
     const isDone = (view: ProtocolView): boolean =>
@@ -90,6 +92,7 @@ export class Membership {
   }
 
   async promote(id: MemberId): Promise<MembershipResult> {
+    this.#demandChangeable();
     if ((await this.#latest()).some((member) => member.id === id && member.isLearner)) {
       await this.#demand({ type: "promote", id });
     }
@@ -234,9 +237,12 @@ export class Membership {
     return this.#members();
   }
 
-  async #demand(change: MembershipChange): Promise<void> {
-    // An allowed change that is never proposed would hold up the next one.
+  /** This comes first: it needs no leader, and a change that a leader has allowed would hold up the next one. */
+  #demandChangeable(): void {
     if (this.#options.replication().hasFixedMembers) throw new MemberError("fixedMembers");
+  }
+
+  async #demand(change: MembershipChange): Promise<void> {
     const answer = await this.#options.mayChange(change);
     if (answer.type === "notLeader") throw new MemberError("leaderChanged");
     if (answer.type === "no") throw new MemberError(answer.fault);
@@ -248,8 +254,6 @@ export class Membership {
     id: MemberId | null,
     isDone = (view: ProtocolView): boolean => isInStep(view, this.#members()),
   ): Promise<MembershipResult> {
-    const isFixed = command.type !== "memberUpdate" && this.#options.replication().hasFixedMembers;
-    if (isFixed) throw new MemberError("fixedMembers");
     const result = await this.#options.propose(command);
     if (!result.ok) return { ok: false, error: result.error };
     await this.#until(isDone, false);
