@@ -33,7 +33,7 @@ import { endNode } from "./end-node.ts";
 import type { NodeEnd } from "./end-node.ts";
 import { endAll } from "./shutdown.ts";
 import { BootstrapError, newIdentity } from "./server/bootstrap.ts";
-import { IdentityError, readIdentity, writeIdentity } from "./server/identity.ts";
+import { firstVotersOf, IdentityError, readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
 import type { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
@@ -163,7 +163,7 @@ function setupOf(options: NodeOptions, identity: Identity): ProtocolSetup {
   return {
     self: nodeId(identity.memberId),
     cluster: identity.clusterId,
-    voters: identity.bootstrap.map(nodeId),
+    voters: firstVotersOf(identity).map(nodeId),
     asksBeforeElection: options.preVote,
     heartbeatMs: options.heartbeatMs,
     electionMs: options.electionMs,

@@ -3,6 +3,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
+import { protocolNames } from "../protocols/index.ts";
+import { foundCluster } from "../server/bootstrap.ts";
 import { restoreMember } from "../server/restore.ts";
 import { membersOf } from "../store/index.ts";
 import { LocalCluster } from "../testing/local-cluster.ts";
@@ -17,6 +19,10 @@ let cluster: LocalCluster;
 afterEach(async () => {
   await cluster.close();
 });
+
+function idOf(name: string): string {
+  return foundCluster(cluster.optionsOf(name)).memberId;
+}
 
 function lose(name: string): void {
   rmSync(join(cluster.directory, name), { recursive: true });
@@ -40,6 +46,17 @@ test.each(["new", "existing"] as const)(
     expect(await read(cluster.node(behind), "key")).toBe("second");
   },
 );
+
+test.each(protocolNames)("with %s, a founder that starts late, as if it joined, is a voter", async (protocol) => {
+  cluster = await LocalCluster.plan(3, { protocol });
+  // A fixed leader is the member with the lowest id.
+  const [late = "", ...early] = ["m1", "m2", "m3"].toSorted((a, b) => idOf(b).localeCompare(idOf(a)));
+  await Promise.all(early.map((name) => cluster.run(name)));
+  await cluster.write(early[0] ?? "", "key", "early");
+  const { member } = await cluster.run(late, { initialClusterState: "existing" });
+  expect(member.view.voters).toContain(member.memberId);
+  await cluster.write(late, "key", "late");
+});
 
 test("a member that lost its disk can be replaced in the same place after it was refused", async () => {
   cluster = await LocalCluster.start(3, unrecorded);

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { clusterIdOf } from "../config/ids.ts";
-import { IdentityError, readIdentity, writeIdentity } from "./identity.ts";
+import { firstVotersOf, IdentityError, readIdentity, writeIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 
 const identity: Identity = {
@@ -67,6 +67,13 @@ test("a member that joined later has no first voters to compare", () => {
   const joined = { ...identity, clusterId: "00000000000000c1", bootstrap: [] };
   writeIdentity(directory, joined);
   expect(readIdentity(directory)).toEqual(joined);
+});
+
+test("a member that joined knows the first voters only if they were all the members that it found", () => {
+  const joined = { ...identity, bootstrap: [] };
+  const added = { id: "00000000000000b2", name: "", peerUrls: ["http://b:1"], clientUrls: [], isLearner: false };
+  expect(firstVotersOf(joined)).toEqual(identity.bootstrap);
+  expect(firstVotersOf({ ...joined, members: [...identity.members, added] })).toEqual([]);
 });
 
 test("an unreadable directory does not count as new either", () => {

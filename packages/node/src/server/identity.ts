@@ -32,6 +32,15 @@ const identitySchema: z.ZodType<Identity> = z.strictObject({
   members: z.array(memberSchema),
 });
 
+/**
+ * The voters with which the protocol begins. A founder may have started late and joined like a new member. If the members had not
+ * changed by then, no configuration in the log names them; the cluster's id shows that its list has the first voters.
+ */
+export function firstVotersOf({ bootstrap, clusterId, members }: Identity): readonly MemberId[] {
+  const listed = members.map(({ id }) => id);
+  return bootstrap.length === 0 && clusterIdOf(listed) === clusterId ? listed : bootstrap;
+}
+
 /** The data directory can't be used. The message names a remedy. */
 export class IdentityError extends Error {
   constructor(message: string) {
