@@ -51,6 +51,7 @@ type Given = {
   readonly write?: (durable: Raft["durable"], committed: number) => Promise<void>;
   readonly send?: (to: NodeId, message: Raft["message"]) => void;
   readonly onRefused?: (refusal: unknown) => void;
+  readonly onApplied?: () => void;
 };
 
 function open({
@@ -64,6 +65,7 @@ function open({
   write = () => Promise.resolve(),
   send = nothing,
   onRefused = nothing,
+  onApplied = nothing,
 }: Given): ReplicatedStore<Raft> {
   return new ReplicatedStore<Raft>({
     runnable: raftRunnable,
@@ -91,7 +93,7 @@ function open({
     clock,
     random: () => 0,
     spans: null,
-    listener: { ...QUIET_LISTENER, onRefused },
+    listener: { ...QUIET_LISTENER, onRefused, onApplied },
   });
 }
 
@@ -183,6 +185,24 @@ test("commands wait while the disk writes, and then enter the order together", a
   expect(store.pending).toBe(2);
   await flush();
   await Promise.all(others);
+});
+
+test("the addresses in the log are used until it is applied, and not again when later commands wait", async () => {
+  const { store, flush, written } = await leader();
+  void store.propose({ type: "memberUpdate", id: self, peerUrls: ["http://old:1"] });
+  while (store.pending > 0) await flush();
+  store.stop();
+
+  const clock = new FakeClock();
+  const counts: number[] = [];
+  const onApplied = (): void => void counts.push(again.loggedAddresses.size);
+  const again = open({ clock, durable: written.at(-1)?.durable ?? initial, commandsMax: 20, onApplied });
+  expect([...again.loggedAddresses]).toEqual([[self, ["http://old:1"]]]);
+  again.begin();
+  clock.advance(0);
+  await Promise.all(["a", "b", "c"].map((key) => again.propose(put(key))));
+  expect(counts.slice(-3)).toEqual([0, 0, 0]);
+  again.stop();
 });
 
 test("a log that can't be cut yet after a start ends no member", async () => {

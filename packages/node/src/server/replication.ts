@@ -358,8 +358,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   get loggedAddresses(): ReadonlyMap<MemberId, readonly string[]> {
-    const isBehind = this.#applier.isBehind || this.#view.commitIndex < this.#logged.end;
-    return isBehind ? this.#logged.addresses : NO_ADDRESSES;
+    const { end, addresses } = this.#logged;
+    // The log may end with entries that have no command, and so don't count as applied.
+    const isApplied = this.#view.commitIndex >= end && (this.applied >= end || !this.#applier.isBehind);
+    return isApplied ? NO_ADDRESSES : addresses;
   }
 
   get view(): ProtocolView {
