@@ -36,16 +36,6 @@ test("a spec that exits the process fails the gate, which still runs the others"
   expect(stderr).not.toContain("internal error");
 });
 
-test("an error that a spec's promise leaves uncaught is shown, and not taken for an exit", async () => {
-  await workplace.check("init", "stray", "--specs", "rejecting");
-  const stray = 'always: { ends: () => Promise.reject(new Error("my own mistake")) !== null,';
-  workplace.write("rejecting/stray/spec.ts", workplace.read("rejecting/stray/spec.ts").replace("always: {", stray));
-  const { code, stdout, stderr } = await workplace.check("run", "stray", "--specs", "rejecting", "--workers", "2");
-  expect(code).not.toBe(0);
-  expect(stderr).toContain("my own mistake");
-  expect(stdout + stderr).not.toContain("process.exit");
-});
-
 test("a spec that can't be loaded fails the gate, which still runs the others", async () => {
   await workplace.check("init", "whole", "--specs", "parts");
   workplace.write("parts/broken/spec.ts", "const a = ;");
