@@ -1,0 +1,138 @@
+/** A replicated store for tests, with a disk and a clock that the test controls. */
+
+import { nodeId } from "@quorate/core";
+import type { NodeId, Raft } from "@quorate/core";
+import type { ProtocolSetup } from "../../protocols/index.ts";
+import { raftRunnable } from "../../protocols/raft.ts";
+import { FakeClock } from "../../shell/fake-clock.ts";
+import type { Checkpoint } from "../../storage/index.ts";
+import type { PutOp } from "../../store/types.ts";
+import { ReplicatedStore } from "../replication.ts";
+import { QUIET_LISTENER } from "./quiet-listener.ts";
+
+export const self: NodeId = nodeId("00000000000000a1");
+export const setup: ProtocolSetup = {
+  self,
+  cluster: "c",
+  voters: [self],
+  asksBeforeElection: true,
+  heartbeatMs: 100,
+  electionMs: 1_000,
+  bytesPerMessageMax: 1_000_000,
+  commandsPerMessageMax: 256,
+};
+
+export function put(key: string): PutOp {
+  return { type: "put", key, value: "v", lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false };
+}
+
+/** Lets a shell take its turn. */
+export async function turn(): Promise<void> {
+  for (let at = 0; at < 3; at++) await new Promise((resolve) => setImmediate(resolve));
+}
+
+export const nothing = (): void => undefined;
+export const initial: Raft["durable"] = raftRunnable.protocol.initial(raftRunnable.config(setup));
+
+/** The limit for changes that are not on the disk. */
+export const CHANGED_BYTES = 1_000_000;
+
+/** What is left out is that of a new member with a disk that does nothing. */
+type Given = {
+  readonly clock: FakeClock;
+  readonly durable?: Raft["durable"];
+  readonly committed?: number;
+  readonly commandsMax: number;
+  readonly checkpoint?: Checkpoint | null;
+  readonly save?: (checkpoint: Checkpoint) => Promise<void>;
+  readonly storeChunks?: () => Promise<void>;
+  readonly write?: (durable: Raft["durable"], committed: number) => Promise<void>;
+  readonly send?: (to: NodeId, message: Raft["message"]) => void;
+  readonly onRefused?: (refusal: unknown) => void;
+  readonly onApplied?: () => void;
+};
+
+export function open({
+  clock,
+  durable = initial,
+  committed = 0,
+  commandsMax,
+  checkpoint = null,
+  save = () => Promise.resolve(),
+  storeChunks = () => Promise.resolve(),
+  write = () => Promise.resolve(),
+  send = nothing,
+  onRefused = nothing,
+  onApplied = nothing,
+}: Given): ReplicatedStore<Raft> {
+  return new ReplicatedStore<Raft>({
+    runnable: raftRunnable,
+    protocol: raftRunnable.protocol,
+    observer: null,
+    setup,
+    origin: "o",
+    durable,
+    write,
+    storage: {
+      committed,
+      checkpoint,
+      settle: () => Promise.resolve(),
+      save,
+      storeChunks,
+      changedBytes: 0,
+      room: () => null,
+    },
+    send,
+    readsEncodedPages: () => true,
+    forward: () => Promise.resolve({ type: "unsent" }),
+    requestTimeoutMs: 1_000_000,
+    pendingMax: 100,
+    compaction: { commands: commandsMax, bytes: 1_000_000, kept: 0.1, changedBytes: CHANGED_BYTES },
+    clock,
+    random: () => 0,
+    spans: null,
+    listener: { ...QUIET_LISTENER, onRefused, onApplied },
+  });
+}
+
+type Written = { readonly durable: Raft["durable"]; readonly committed: number };
+
+/** A leader, a function that lets its disk continue, and what it has written. */
+export async function leader(storeChunks?: () => Promise<void>): Promise<{
+  readonly store: ReplicatedStore<Raft>;
+  readonly flush: () => Promise<void>;
+  readonly written: readonly Written[];
+  readonly saved: readonly Checkpoint[];
+}> {
+  const clock = new FakeClock();
+  const flushes: (() => void)[] = [];
+  const written: Written[] = [];
+  const saved: Checkpoint[] = [];
+  const save = (checkpoint: Checkpoint): Promise<void> => {
+    saved.push(checkpoint);
+    return Promise.resolve();
+  };
+  const write = (durable: Raft["durable"], committed: number): Promise<void> => {
+    written.push({ durable, committed });
+    return new Promise((resolve) => flushes.push(resolve));
+  };
+  const store = open({
+    clock,
+    commandsMax: 20,
+    save,
+    ...(storeChunks === undefined ? {} : { storeChunks }),
+    write,
+  });
+  const flush = async (): Promise<void> => {
+    await turn();
+    flushes.shift()?.();
+    await turn();
+  };
+  store.begin();
+  // Its vote, and the first entry of a leader. A longer step would count as a pause.
+  while (store.view.leader !== self || store.view.commitIndex === 0) {
+    clock.advance(setup.heartbeatMs / 2);
+    await flush();
+  }
+  return { store, flush, written, saved };
+}
