@@ -16,9 +16,13 @@ export function copyOf<T>(value: T, order: "reverse" | "same" = "reverse"): T {
   return copied(value, order === "reverse") as T;
 }
 
-/** The same, with only those records reversed that `isReversed` picks by their fields. */
+/** The same, with only those records reversed that `isReversed` picks by their fields. Its answers don't change the order of its calls. */
 export function withReversed<T>(value: T, isReversed: (fields: readonly string[]) => boolean): T {
-  return copied(value, isReversed) as T;
+  if (Array.isArray(value)) return value.map((item: unknown) => withReversed(item, isReversed)) as T;
+  if (typeof value !== "object" || value === null || !isPlainObject(value)) return copyOf(value);
+  const isPicked = isReversed(Object.keys(value));
+  const entries = Object.entries(value).map(([field, part]) => [field, withReversed<unknown>(part, isReversed)]);
+  return Object.fromEntries(isPicked ? entries.toReversed() : entries) as T;
 }
 
 const copies = new WeakMap<object, unknown>();
@@ -45,7 +49,7 @@ export function keepCopyByParts(record: object): void {
   copies.set(record, copy);
 }
 
-function copied(value: unknown, isReversed: boolean | ((fields: readonly string[]) => boolean)): unknown {
+function copied(value: unknown, isReversed: boolean): unknown {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) {
     const items: unknown[] = [];
@@ -53,10 +57,9 @@ function copied(value: unknown, isReversed: boolean | ((fields: readonly string[
     return items;
   }
   if (value instanceof Uint8Array) return copyOfBytes(value);
-  const prototype: unknown = Object.getPrototypeOf(value);
-  if (prototype !== Object.prototype && prototype !== null) return value;
+  if (!isPlainObject(value)) return value;
   const fields = Object.keys(value);
-  if (typeof isReversed === "boolean" ? isReversed : isReversed(fields)) fields.reverse();
+  if (isReversed) fields.reverse();
   const copy: { [field: string]: unknown } = {};
   for (let index = 0; index < fields.length; index++) {
     const field = fields[index] as string;
@@ -65,6 +68,11 @@ function copied(value: unknown, isReversed: boolean | ((fields: readonly string[
     else copy[field] = part;
   }
   return copy;
+}
+
+function isPlainObject(value: object): boolean {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  return prototype === Object.prototype || prototype === null;
 }
 
 /** The same bytes in separate memory. A `Buffer` stays one, though its own `slice` would share the memory. */

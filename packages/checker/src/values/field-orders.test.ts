@@ -10,6 +10,7 @@ import { run } from "../run.ts";
 import { runInParts } from "../testing/in-parts.ts";
 import { waiters } from "../testing/waiters.ts";
 import { faultAmong } from "../workers/compared-orders.ts";
+import { FieldOrders } from "./field-orders.ts";
 
 const ON_ORDER = "action work is not pure: its result depends on the order of a record's fields";
 
@@ -94,7 +95,28 @@ test.each([1, 2, 3, 4])("a step fails if it compares records as texts whose orde
   expect(failure?.error.message).toContain("its result depends on the order of a record's fields");
 });
 
-test("it does not if only the order of other records varies", async () => {
+type Tree = { readonly a: Tree; readonly b: Tree } | null;
+
+function treesOf(depth: number): readonly Tree[] {
+  const lower = depth === 0 ? [] : treesOf(depth - 1);
+  return [null, ...lower.flatMap((a) => lower.map((b) => ({ a, b })))];
+}
+
+function reversalsIn(tree: Tree): readonly boolean[] {
+  return tree === null ? [] : [Object.keys(tree)[0] === "b", ...reversalsIn(tree.a), ...reversalsIn(tree.b)];
+}
+
+test("of any two records, some copy reverses only one, however they are nested", () => {
+  const orders = new FieldOrders();
+  orders.noteVariety([{ a: 1, b: 1 }]);
+  for (const tree of treesOf(4)) {
+    const copies = orders.unevenCopiesOf(tree).map(reversalsIn);
+    const patterns = reversalsIn(tree).map((_, record) => copies.map((copy) => copy[record]).join());
+    expect(patterns, JSON.stringify(tree)).toEqual([...new Set(patterns)]);
+  }
+});
+
+test("a step may compare records as texts if only the order of other records varies", async () => {
   const entry = { term: 1, index: 1 };
   expect((await run(collector([entry, entry], (_, others) => others))).verdict).toBe("holds");
 });

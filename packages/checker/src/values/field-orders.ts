@@ -15,8 +15,6 @@ export interface Interned {
   readonly hi: Int32Array;
 }
 
-const NO_COPIES: readonly never[] = [];
-
 /**
  * Tracks whether the order of fields matters in one state space. Values that differ only in this order count as equal. So a
  * function that depends on the order is harmless if all equal values have the same one, for instance `JSON.stringify` on
@@ -60,10 +58,10 @@ export class FieldOrders {
   /**
    * Copies in which some records of a kind whose order varies are reversed; none if no such kind occurs twice. If all are reversed,
    * a function that compares two of them by `JSON.stringify` gives the same result as before. Each copy goes by one bit of the
-   * records' numbers, so for any two there is a copy that reverses only one.
+   * records' numbers, so for any two of a kind there is a copy that reverses only one.
    */
   unevenCopiesOf<T>(value: T): readonly T[] {
-    if (this.#varying.size === 0 || suspectsIn(value, this.#names) < 2) return NO_COPIES;
+    if (this.#varying.size === 0 || suspectsIn(value, this.#names) < 2) return [];
     const copies: T[] = [];
     const counts = new Map<string, number>();
     let most = 0;
