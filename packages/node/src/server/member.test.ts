@@ -218,16 +218,16 @@ test.each<[string, (member: Member) => Promise<unknown>]>([
   ["promote a learner", (member) => member.promoteMember(leader)],
 ])("no leader is needed to say that the protocol can't %s", async (_, change) => {
   const ask = vi.fn(() => Promise.resolve({ type: "yes" }));
-  const linearize = () => Promise.reject(new Error("There is no leader."));
+  const linearize = () => Promise.reject(new Error("No leader is known."));
   const { member } = follower(ask, { hasFixedMembers: true, linearize });
   await expect(change(member)).rejects.toMatchObject({ fault: "fixedMembers" });
   expect(ask).not.toHaveBeenCalled();
 });
 
 test("a member sends a snapshot without a leader, but not an empty one of a store that has not begun", async () => {
-  const linearize = () => Promise.reject(new Error("There is no leader."));
+  const linearize = () => Promise.reject(new Error("No leader is known."));
   const snapshotOf = (store: Replication["store"]) => follower(never, { linearize, store }).member.snapshot();
-  await expect(snapshotOf(storeMachine.initial)).rejects.toThrow("There is no leader.");
+  await expect(snapshotOf(storeMachine.initial)).rejects.toThrow("No leader is known.");
   await expect(snapshotOf(founded)).rejects.toThrow("Nothing is stored here.");
 });
 

@@ -259,7 +259,7 @@ export class Member implements Backend {
 
   async snapshot(): Promise<{ readonly size: number; readonly chunks: AsyncIterable<Uint8Array> }> {
     // A store without members has not begun yet. Its snapshot would be an empty backup.
-    if (membersOf(this.store()).length === 0) await this.linearize();
+    await this.#membership.founded();
     const { store, applied } = await this.#replication.stored();
     return snapshotFile(store, { clusterId: this.clusterId, index: applied });
   }

@@ -64,10 +64,22 @@ export class Membership {
     this.addresses = new AddressBook(options, () => (this.#atRest = null));
   }
 
+  /** Like that of `Replication`, and also waits for the founders: a new cluster has a leader a moment before it has a list. */
+  linearize(): Promise<void> {
+    const passed = this.#options.replication().linearize();
+    const isFounded = (): boolean => this.#members().length > 0;
+    return isFounded() ? passed : passed.then(() => this.#until(isFounded, false));
+  }
+
+  /** Waits until the list has the founders. If a change got another member into it first, they would be left out for good. */
+  async founded(): Promise<void> {
+    if (this.#members().length === 0) await this.linearize();
+  }
+
   async add(peerUrls: readonly string[], isLearner: boolean): Promise<MembershipResult> {
     if (isLearner && this.#options.replication().hasNoLearners) throw new MemberError("noLearners");
     this.#demandChangeable();
-    await this.#founded();
+    await this.founded();
     if (!isLearner) await this.#demand({ type: "addVoter" });
     const id = memberIdOf(peerUrls, this.#options.token, Date.now() / 1000);
     const member: Member = { id, name: "", peerUrls, clientUrls: [], isLearner };
@@ -87,7 +99,7 @@ export class Membership {
   }
 
   async update(id: MemberId, peerUrls: readonly string[]): Promise<MembershipResult> {
-    await this.#founded();
+    await this.founded();
     return await this.#change({ type: "memberUpdate", id, peerUrls }, id);
   }
 
@@ -217,18 +229,6 @@ export class Membership {
   /** Whether the list shows that a member was removed. That of a joining one may be from before its addition. */
   #isRemoved(id: MemberId = this.#self): boolean {
     return isRemoved(this.#options.replication().store, id);
-  }
-
-  /** Like that of `Replication`, and also waits for the founders: a new cluster has a leader a moment before it has a list. */
-  linearize(): Promise<void> {
-    const passed = this.#options.replication().linearize();
-    const isFounded = (): boolean => this.#members().length > 0;
-    return isFounded() ? passed : passed.then(() => this.#until(isFounded, false));
-  }
-
-  /** Waits for the founders. If another member got into the list first, they would be left out for good. */
-  async #founded(): Promise<void> {
-    if (this.#members().length === 0) await this.linearize();
   }
 
   /** The current list, and not the possibly outdated one of this member. */

@@ -10,9 +10,9 @@ import { put } from "../store/testing/requests.ts";
 import { ReplicatedStore } from "./replication.ts";
 import { StateSaver } from "./state-saver.ts";
 import { QUIET_LISTENER } from "./testing/quiet-listener.ts";
+import { IDLE, setup as alone } from "./testing/replication-rig.ts";
 
 const voters = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
-const done = (): Promise<void> => Promise.resolve();
 
 /** How many members have cut their log after so many commands, 300 of which fill it. The third gets no messages for the first `missed`. */
 async function cutting(commands: number, missed: number): Promise<number> {
@@ -21,47 +21,23 @@ async function cutting(commands: number, missed: number): Promise<number> {
   const cut = new Set<NodeId>();
   let count = 0;
   for (const self of voters) {
-    const setup = {
-      self,
-      cluster: "c",
-      voters,
-      asksBeforeElection: true,
-      heartbeatMs: 100,
-      electionMs: 1_000,
-      bytesPerMessageMax: 1_000_000,
-      commandsPerMessageMax: 256,
-    };
+    const setup = { ...alone, self, voters };
     const store = new ReplicatedStore<Rounds<Paxos>>({
+      ...IDLE,
       runnable,
       protocol: runnable.protocol,
-      observer: null,
       setup,
       origin: self,
       durable: runnable.protocol.initial(runnable.config(setup)),
       write: ({ snapshot }) => {
         if (snapshot !== null) cut.add(self);
-        return done();
-      },
-      storage: {
-        committed: 0,
-        checkpoint: null,
-        settle: done,
-        save: done,
-        storeChunks: done,
-        changedBytes: 0,
-        room: () => null,
+        return Promise.resolve();
       },
       send: (to, message) => {
         if (count >= missed || to !== voters[2]) setImmediate(() => stores.get(to)?.receive(self, message));
       },
-      readsEncodedPages: () => true,
-      forward: () => Promise.resolve({ type: "unsent" }),
-      requestTimeoutMs: 1_000_000,
-      pendingMax: 100,
       compaction: { commands: Infinity, bytes: 300_000, kept: 0.05, changedBytes: Infinity },
       clock,
-      random: () => 0,
-      spans: null,
       listener: QUIET_LISTENER,
     });
     stores.set(self, store);

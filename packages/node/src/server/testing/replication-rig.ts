@@ -8,6 +8,7 @@ import { FakeClock } from "../../shell/fake-clock.ts";
 import type { Checkpoint } from "../../storage/index.ts";
 import type { PutOp } from "../../store/types.ts";
 import { ReplicatedStore } from "../replication.ts";
+import type { ReplicationOptions } from "../replication-types.ts";
 import { QUIET_LISTENER } from "./quiet-listener.ts";
 
 export const self: NodeId = nodeId("00000000000000a1");
@@ -37,6 +38,30 @@ export const initial: Raft["durable"] = raftRunnable.protocol.initial(raftRunnab
 /** The limit for changes that are not on the disk. */
 export const CHANGED_BYTES = 1_000_000;
 
+const done = (): Promise<void> => Promise.resolve();
+
+type Idle = "storage" | "readsEncodedPages" | "forward" | "requestTimeoutMs" | "pendingMax" | "random";
+
+/** The options of a store that records nothing, forwards nothing, and has a new disk that does nothing. */
+export const IDLE: Pick<ReplicationOptions<Raft>, Idle> & { readonly observer: null; readonly spans: null } = {
+  storage: {
+    committed: 0,
+    checkpoint: null,
+    settle: done,
+    save: done,
+    storeChunks: done,
+    changedBytes: 0,
+    room: () => null,
+  },
+  readsEncodedPages: () => true,
+  forward: () => Promise.resolve({ type: "unsent" }),
+  requestTimeoutMs: 1_000_000,
+  pendingMax: 100,
+  random: () => 0,
+  observer: null,
+  spans: null,
+};
+
 /** What is left out is that of a new member with a disk that does nothing. */
 type Given = {
   readonly clock: FakeClock;
@@ -58,39 +83,25 @@ export function open({
   committed = 0,
   commandsMax,
   checkpoint = null,
-  save = () => Promise.resolve(),
-  storeChunks = () => Promise.resolve(),
-  write = () => Promise.resolve(),
+  save = done,
+  storeChunks = done,
+  write = done,
   send = nothing,
   onRefused = nothing,
   onApplied = nothing,
 }: Given): ReplicatedStore<Raft> {
   return new ReplicatedStore<Raft>({
+    ...IDLE,
     runnable: raftRunnable,
     protocol: raftRunnable.protocol,
-    observer: null,
     setup,
     origin: "o",
     durable,
     write,
-    storage: {
-      committed,
-      checkpoint,
-      settle: () => Promise.resolve(),
-      save,
-      storeChunks,
-      changedBytes: 0,
-      room: () => null,
-    },
+    storage: { ...IDLE.storage, committed, checkpoint, save, storeChunks },
     send,
-    readsEncodedPages: () => true,
-    forward: () => Promise.resolve({ type: "unsent" }),
-    requestTimeoutMs: 1_000_000,
-    pendingMax: 100,
     compaction: { commands: commandsMax, bytes: 1_000_000, kept: 0.1, changedBytes: CHANGED_BYTES },
     clock,
-    random: () => 0,
-    spans: null,
     listener: { ...QUIET_LISTENER, onRefused, onApplied },
   });
 }
