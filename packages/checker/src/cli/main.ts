@@ -25,6 +25,7 @@ import type { ShardOptions } from "../gate/shard.ts";
 import { simulateCommand } from "./simulate-command.ts";
 import type { SimulateOptions } from "./simulate-command.ts";
 import { commandLine } from "../report/command-line.ts";
+import { keepUncaught, takeUncaught } from "../uncaught.ts";
 import { version } from "../version.ts";
 import { recordingCommand } from "./recording-command.ts";
 import type { RecordingOptions } from "./recording-command.ts";
@@ -268,6 +269,8 @@ program.allowExcessArguments().action(async (options: GateOptions, { args: [word
   await finishSaving(options, gateCommand);
 });
 
+keepUncaught((error) => process.exit(exitCodeOf(error)));
+process.on("exit", rejectUncaught);
 let earlyEnd = "has called process.exit";
 // Node emits this only if it has nothing left to do.
 process.once("beforeExit", () => (earlyEnd = "awaits a promise that never settles"));
@@ -284,6 +287,12 @@ function rejectEarlySuccess(code: number): void {
     `quorate-check: The spec's code ${earlyEnd}, so the command ends without a verdict. Remove that.\n`,
   );
   finish(EXIT.evaluation);
+}
+
+/** For errors that have come after the last search, or in a command without one. */
+function rejectUncaught(code: number): void {
+  const error = takeUncaught();
+  if (error !== null && code === EXIT.ok) finish(exitCodeOf(error));
 }
 
 function finish(code: ExitCode): void {

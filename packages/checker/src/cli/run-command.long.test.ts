@@ -105,6 +105,13 @@ test.concurrent("a spec that exits the process with 0 does not pass", async () =
   expect(code).toBe(EXIT.evaluation);
 });
 
+test.concurrent("an error that a spec throws after the search still fails the command", async () => {
+  const late = `process.once("beforeExit", () => setImmediate(() => { throw new Error("too late"); }));`;
+  workplace.write("late.ts", `${late}\n${workplace.read("counter.ts")}`);
+  const { stderr, code } = await workplace.check("run", "late.ts");
+  expect([stderr, code]).toEqual([expect.stringContaining("a timer: Error: too late"), EXIT.evaluation]);
+});
+
 test.concurrent("a spec that waits for ever is told so", async () => {
   workplace.write("waits.ts", "await new Promise(() => {});");
   const { stderr, code } = await workplace.check("run", "waits.ts");

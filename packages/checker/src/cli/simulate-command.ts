@@ -14,6 +14,7 @@ import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { interruption } from "./interruption.ts";
 import { buildSpec } from "../run-spec.ts";
+import { withoutUncaught } from "../uncaught.ts";
 import { savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
 import { reportSaved, saveTraces } from "./traces.ts";
@@ -63,7 +64,7 @@ export async function simulateCommand(words: readonly string[], given: SimulateO
       ? {}
       : { millisecondsMax: options.timeLimit ?? MILLISECONDS_MAX }),
   };
-  const result = await simulate(
+  const simulation = simulate(
     subject,
     limits,
     ({ runs, steps, distinct, seconds }) =>
@@ -71,7 +72,8 @@ export async function simulateCommand(words: readonly string[], given: SimulateO
         `${title}  ${count(runs)} runs, ${count(steps)} steps, ${count(distinct)} distinct, ${seconds.toFixed(0)} s`,
       ),
     signal,
-  ).catch((error: unknown) => {
+  );
+  const result = await withoutUncaught(title, simulation).catch((error: unknown) => {
     if (error instanceof SubjectError || error instanceof RangeError) {
       throw new UserError(EXIT.load, `${title}: ${error.message}.`);
     }

@@ -17,12 +17,13 @@ test("a failure can be sent by a thread with its message and stack, whatever the
   expect(sent?.cause).toMatchObject({ stack: thrown.stack });
 });
 
-test("a thread that may not exit still ends in order after an uncaught error", async () => {
+test("a thread that may not exit still ends after an uncaught error of the checker", async () => {
   const source = `
     require("tsx/cjs");
-    require(${JSON.stringify(fileURLToPath(new URL("thread.ts", import.meta.url)))}).forbidExit();
-    setImmediate(() => { throw new Error("my own mistake"); });`;
+    const { errorOf, forbidExit } = require(${JSON.stringify(fileURLToPath(new URL("thread.ts", import.meta.url)))});
+    forbidExit();
+    setImmediate(() => { throw errorOf({ type: "error", message: "a bug" }); });`;
   const thread = new Worker(source, { eval: true });
   const code = new Promise((resolve) => thread.on("exit", resolve));
-  expect([await once(thread, "error"), await code]).toMatchObject([[{ message: "my own mistake" }], 1]);
+  expect([await once(thread, "error"), await code]).toMatchObject([[{ message: "a bug" }], 1]);
 });
