@@ -2,6 +2,7 @@
 
 import { afterEach, expect, test } from "vitest";
 import { freePorts } from "../free-ports.ts";
+import { abilitiesOf, protocolNames } from "../protocols/index.ts";
 import { membersOf } from "../store/index.ts";
 import { LocalCluster } from "../testing/local-cluster.ts";
 import { read } from "../testing/reads.ts";
@@ -56,6 +57,40 @@ test("a founder that starts late is admitted, though another founder has been re
   await cluster.leader();
   await expectNeeded("m3", "m4");
 });
+
+/** The first start of the founder m3, as if it joined. Its list of members is no longer that of the founders. */
+async function expectLateLeader(): Promise<void> {
+  const { member } = await cluster.run("m3", { initialClusterState: "existing" });
+  await cluster.eventually("m3 leads", async () => {
+    await cluster.node(await cluster.leader()).member.moveLeader(member.memberId);
+    return (await cluster.leader()) === "m3";
+  });
+  await expectNeeded("m3", "m1");
+}
+
+test.each(protocolNames.filter((name) => abilitiesOf(name).hasLearners))(
+  "with %s, a founder that starts late can lead after a learner has been added",
+  async (protocol) => {
+    cluster = await LocalCluster.plan(3, { protocol });
+    await Promise.all([cluster.run("m1"), cluster.run("m2")]);
+    const { advertisePeerUrls } = await cluster.prepare("m4");
+    await cluster.node(await cluster.leader()).member.addMember(advertisePeerUrls, true);
+    await cluster.run("m4", { protocol });
+    await expectLateLeader();
+  },
+);
+
+test.each(protocolNames.filter((name) => abilitiesOf(name).changesMembers))(
+  "with %s, a founder that starts late can lead after another one has been removed",
+  async (protocol) => {
+    cluster = await LocalCluster.plan(4, { protocol });
+    const [{ member, failed }] = await Promise.all([cluster.run("m4"), cluster.run("m1"), cluster.run("m2")]);
+    await cluster.remove("m1", member.memberId);
+    await failed;
+    cluster.forget("m4");
+    await expectLateLeader();
+  },
+);
 
 test("a member comes back after all others have been replaced, if its flags name one of the new ones", async () => {
   cluster = await LocalCluster.start(3);
