@@ -3,6 +3,7 @@
 import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
+import { replacing } from "./admission/error.ts";
 import { hintOnUnknown, openAdmission, openHeard } from "./admission/open.ts";
 import {
   demandFirst,
@@ -187,7 +188,7 @@ async function demandDurable<S extends Signature>(
   if (hasServed) {
     throw new IdentityError(
       `${dataDir} belongs to the member ${setup.self}, but its database is gone. A member that has lost its ` +
-        `acknowledged data can lose the cluster's data: remove this member, delete the directory, and add it as a new one.`,
+        `acknowledged data can lose the cluster's data: ${replacing("this member", runnable.changeMembership === null)}.`,
     );
   }
   await storage.write(runnable.protocol.initial(runnable.config(setup)));

@@ -27,6 +27,8 @@ export type AdmissionOptions = {
   readonly voters: () => readonly MemberId[];
   /** Whether other members have told of another directory of this member. */
   readonly hasHeardOfOther?: (member: MemberId, directory: string) => boolean;
+  /** Whether the cluster's members never change. */
+  readonly isFixed?: boolean;
   /** Called when the directory begins to take part, but not if it did from the start. */
   readonly onAdmitted: () => void;
   /** Called with the lists that have come so far, while they are not enough. */
@@ -177,7 +179,8 @@ export class Admission {
   }
 
   #refuse(mismatch: Mismatch, by: readonly MemberId[]): void {
-    this.#options.onRefused(new AdmissionError(mismatch, this.#options.self, this.#options.dataDir, by));
+    const { self, dataDir, isFixed, onRefused } = this.#options;
+    onRefused(new AdmissionError(mismatch, self, dataDir, by, isFixed));
   }
 
   #review(): void {

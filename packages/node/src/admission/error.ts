@@ -2,33 +2,38 @@ import type { MemberId } from "../store/types.ts";
 import type { Mismatch } from "./introduction.ts";
 
 /** How to replace a member that has lost its data, as the end of a sentence. */
-export function replacing(who: string): string {
-  return (
-    `remove ${who} (member remove), add it again (member add), and start it with an empty directory and ` +
-    "--initial-cluster-state existing"
-  );
+export function replacing(who: string, isFixed = false): string {
+  return isFixed
+    ? "save a snapshot of another member (snapshot save), and restore all members from it (snapshot restore), since this " +
+        "protocol can't replace one"
+    : `remove ${who} (member remove), add it again (member add), and start it with an empty directory and ` +
+        "--initial-cluster-state existing";
 }
 
 /** A member can't take part in its cluster with its data directory. */
 export class AdmissionError extends Error {
-  /** @param by the other members that have refused it; none if the list of members shows the reason */
-  constructor(mismatch: Mismatch, member: MemberId, dataDir: string, by: readonly MemberId[] = []) {
-    super(`The member ${member} can't take part with the data in ${dataDir}: ${mend(mismatch, by.join(" and "))}.`);
+  /**
+   * @param by the other members that have refused it; none if the list of members shows the reason
+   * @param isFixed whether the cluster's members never change
+   */
+  constructor(mismatch: Mismatch, member: MemberId, dataDir: string, by: readonly MemberId[] = [], isFixed = false) {
+    const reason = mend(mismatch, by.join(" and "), replacing("this member", isFixed));
+    super(`The member ${member} can't take part with the data in ${dataDir}: ${reason}.`);
     this.name = "AdmissionError";
   }
 }
 
-function mend(mismatch: Mismatch, by: string): string {
+function mend(mismatch: Mismatch, by: string, replace: string): string {
   switch (mismatch) {
     case "otherDirectory":
       return (
         `it has served this cluster before, from a directory that is gone${by === "" ? "" : `, says ${by}`}. A member that has ` +
-        `lost acknowledged data can lose the cluster's data. Put that directory back, but no older copy of it; or ${replacing("this member")}`
+        `lost acknowledged data can lose the cluster's data. Put that directory back, but no older copy of it; or ${replace}`
       );
     case "otherHistory":
       return (
         `its data have another history than those of ${by}. The cluster was created again or restored from a snapshot, and not ` +
-        `all members with it. If the data of ${by} are right, ${replacing("this member")}. If not, stop ${by}, and restore all ` +
+        `all members with it. If the data of ${by} are right, ${replace}. If not, stop ${by}, and restore all ` +
         "members from the same snapshot, which this one can save while it runs alone"
       );
   }

@@ -58,6 +58,27 @@ test.each(protocolNames)("with %s, a founder that starts late, as if it joined, 
   await cluster.write(late, "key", "late");
 });
 
+test("with fixed members, one that lost its disk is told to restore, whatever its flags and whoever is up", async () => {
+  cluster = await LocalCluster.start(3, { ...unrecorded, protocol: "paxos-rounds" });
+  await cluster.until("all have told their addresses", () => {
+    return cluster.names.every((name) => {
+      const members = membersOf(cluster.node(name).member.store());
+      return members.length > 0 && members.every(({ clientUrls }) => clientUrls.length > 0);
+    });
+  });
+  await cluster.stop("m3");
+  lose("m3");
+  const advice = /^(?!.*member remove).*snapshot restore/;
+  for (const initialClusterState of ["new", "existing"] as const) {
+    await expect(cluster.run("m3", { initialClusterState })).rejects.toThrow(advice);
+  }
+  await Promise.all(["m1", "m2"].map((name) => cluster.stop(name)));
+  const blank = await cluster.run("m3", { initialClusterState: "new" });
+  await Promise.all(["m1", "m2"].map((name) => cluster.run(name)));
+  expect((await blank.failed).message).toMatch(advice);
+  cluster.forget("m3");
+});
+
 test("a member that lost its disk can be replaced in the same place after it was refused", async () => {
   cluster = await LocalCluster.start(3, unrecorded);
   await cluster.leader();

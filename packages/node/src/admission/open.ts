@@ -5,6 +5,7 @@ import { nodeId } from "@quorate/core";
 import { errorText } from "@quorate/core/words";
 import type { PeerLog, Peers } from "../peers/index.ts";
 import type { NodeOptions } from "../config/options.ts";
+import { hasFixedMembers } from "../protocols/load.ts";
 import { namesOtherFounders } from "../server/bootstrap.ts";
 import type { Identity } from "../server/identity.ts";
 import { writeWhole } from "../server/whole-file.ts";
@@ -25,7 +26,7 @@ const EXCHANGE_MS = 5_000;
  */
 export function hintOnUnknown(
   admission: Pick<Admission, "isAdmitted">,
-  { members }: Identity,
+  { members, protocol }: Identity,
   log: Pick<PeerLog, "warn">,
 ): (peer: MemberId) => void {
   let hasWarned = false;
@@ -36,7 +37,7 @@ export function hintOnUnknown(
     log.warn(
       { peer },
       "this member is not admitted yet, and turns away members that it does not know. If it keeps waiting, name the present " +
-        `members in --initial-cluster, and start it again. If it has lost its disk, it has to be replaced: ${replacing("this member")}`,
+        `members in --initial-cluster, and start it again. If it has lost its disk, ${replacing("this member", hasFixedMembers(protocol))}`,
     );
   };
 }
@@ -113,6 +114,7 @@ export function openAdmission(given: {
     },
     hasHeardOfOther: (member, directory) => heard.hasOther(member, directory),
     others: othersOf(identity),
+    isFixed: hasFixedMembers(identity.protocol),
     voters,
     onAdmitted: () => {
       log.info({ dataDir }, "this member is admitted to the cluster");

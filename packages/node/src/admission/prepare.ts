@@ -3,6 +3,7 @@
 import type { Plain } from "@quorate/core";
 import type { NodeOptions } from "../config/options.ts";
 import { placeOf } from "../config/urls.ts";
+import { hasFixedMembers } from "../protocols/load.ts";
 import { IdentityError } from "../server/identity.ts";
 import type { PeerLog } from "../peers/index.ts";
 import type { Identity } from "../server/identity.ts";
@@ -50,12 +51,12 @@ export function demandProtocol({ protocol }: Identity, options: Pick<NodeOptions
  *
  * @throws AdmissionError, or IdentityError if the record can't be used
  */
-export function demandFirst(dataDir: string, { memberId, members }: Identity, isKnown: boolean): void {
+export function demandFirst(dataDir: string, { memberId, members, protocol }: Identity, isKnown: boolean): void {
   const own = members.find(({ id }) => id === memberId);
   if (own === undefined || !hasStarted(own)) return;
   const standing = readRecord(dataDir)?.standing ?? (isKnown ? "admitted" : "joining");
   const mismatch = mismatchOfDirectory(standing === "admitted");
-  if (mismatch !== null) throw new AdmissionError(mismatch, memberId, dataDir);
+  if (mismatch !== null) throw new AdmissionError(mismatch, memberId, dataDir, [], hasFixedMembers(protocol));
 }
 
 /**
@@ -67,7 +68,7 @@ export function demandFirst(dataDir: string, { memberId, members }: Identity, is
  */
 export function demandOwn(
   { dataDir, name, advertisePeerUrls }: Pick<NodeOptions, "dataDir" | "name" | "advertisePeerUrls">,
-  { memberId, members: first }: Identity,
+  { memberId, members: first, protocol }: Identity,
   listed: readonly Member[],
 ): void {
   const members = listed.length === 0 ? first : listed;
@@ -80,7 +81,7 @@ export function demandOwn(
   throw new IdentityError(
     `${dataDir} has the data of the member ${own.name} (${memberId}), but --name is ${name}, and its address belongs to ${other.id}. ` +
       `Never start two members with one's data, nor with a copy: acknowledged data could be lost. Give ${name} its own directory. ` +
-      `If that is lost, ${replacing(other.id)}.`,
+      `If that is lost, ${replacing(other.id, hasFixedMembers(protocol))}.`,
   );
 }
 
@@ -130,7 +131,7 @@ export function warnIfAlone(
  */
 export async function demandWelcome(
   dataDir: string,
-  { memberId, members }: Identity,
+  { memberId, members, protocol }: Identity,
   record: AdmissionRecord,
   ask: Ask,
 ): Promise<void> {
@@ -144,7 +145,7 @@ export async function demandWelcome(
     if (answer.status === "rejected" || answer.value === null) continue;
     const { own: other, mismatch } = answer.value;
     if (mismatch !== null && other.standing === "admitted") {
-      throw new AdmissionError(mismatch, memberId, dataDir, [other.member]);
+      throw new AdmissionError(mismatch, memberId, dataDir, [other.member], hasFixedMembers(protocol));
     }
   }
 }

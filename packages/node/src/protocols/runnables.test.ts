@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { protocolNames, protocols } from "./index.ts";
-import { loadProtocol } from "./load.ts";
+import { abilitiesOf, protocolNames, protocols } from "./index.ts";
+import { hasFixedMembers, loadProtocol } from "./load.ts";
 import { testRunnable } from "./testing/runnable-suite.ts";
 
 for (const protocol of protocols.values()) protocol(testRunnable);
@@ -9,4 +9,8 @@ test("each protocol can be loaded by its name", async () => {
   expect(protocolNames).toEqual([...protocols.keys()]);
   for (const name of protocolNames) expect((await loadProtocol(name))?.((runnable) => runnable.name)).toBe(name);
   expect(await loadProtocol("none")).toBeNull();
+});
+
+test.each(protocolNames)("the name %s tells whether the members can change", (name) => {
+  expect(hasFixedMembers(name)).toBe(!abilitiesOf(name).changesMembers);
 });

@@ -4,9 +4,11 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Plain } from "@quorate/core";
 import { errorText } from "@quorate/core/words";
+import { replacing } from "../admission/error.ts";
 import { clusterIdOf, memberIdOf } from "../config/ids.ts";
 import type { InitialMember, NodeOptions } from "../config/options.ts";
 import { readUrl } from "../config/urls.ts";
+import { hasFixedMembers } from "../protocols/load.ts";
 import { isSameSet } from "../same-set.ts";
 import type { Member } from "../store/types.ts";
 import type { Identity } from "./identity.ts";
@@ -53,7 +55,7 @@ function demandNoEtcd(dataDir: string): void {
  * @throws BootstrapError if it has served this cluster before
  */
 async function demandUnknown(
-  { clusterId, memberId }: Identity,
+  { clusterId, memberId, protocol }: Identity,
   { initialCluster, name, dataDir, token, advertisePeerUrls }: BootstrapOptions,
   ask: AskCluster,
 ): Promise<void> {
@@ -80,8 +82,8 @@ async function demandUnknown(
       throw new BootstrapError(
         `The member ${name} (${known.id}) has served this cluster before, says ${by}, but ${dataDir} is empty. A member that ` +
           `has lost its acknowledged data can lose the cluster's data. Put the lost directory back, but no older copy of it; ` +
-          `or remove the member (member remove), add it again (member add), and start it with ` +
-          `--initial-cluster-state existing. To begin a new cluster instead, stop ${by} and delete its data as well.`,
+          `or ${replacing("the member", hasFixedMembers(protocol))}. ` +
+          `To begin a new cluster instead, stop ${by} and delete its data as well.`,
       );
     }
     if (!isSameCluster) {

@@ -17,10 +17,15 @@ import { answers } from "./member-words.ts";
 import type { Question } from "./member-words.ts";
 
 export class OlderCopyError extends Error {
-  constructor(memberId: MemberId, leader: MemberId, lost: { readonly from: number; readonly through: number }) {
+  constructor(
+    memberId: MemberId,
+    leader: MemberId,
+    lost: { readonly from: number; readonly through: number },
+    isFixed = false,
+  ) {
     super(
       `The data directory of the member ${memberId} is an older copy: it lacks the entries ${lost.from} to ${lost.through}, which the ` +
-        `member had acknowledged to ${leader}. Such a member can lose the cluster's data: ${replacing("it")}.`,
+        `member had acknowledged to ${leader}. Such a member can lose the cluster's data: ${replacing("it", isFixed)}.`,
     );
     this.name = "OlderCopyError";
   }
@@ -33,7 +38,7 @@ type Options = {
   readonly timeoutMs: number;
   /** The time before a question without an answer is repeated: a member hears from its leader before it can ask it. */
   readonly retryMs: number;
-  readonly replication: () => Pick<Replication, "view" | "keepsAcknowledged">;
+  readonly replication: () => Pick<Replication, "view" | "keepsAcknowledged"> & { readonly hasFixedMembers?: boolean };
   readonly onFound: (error: OlderCopyError) => void;
 };
 
@@ -66,7 +71,8 @@ export class OlderCopyCheck {
       const { term, lastIndex } = replication().view;
       if (answer?.term !== term) return false;
       if (lastIndex < answer.index) {
-        onFound(new OlderCopyError(self, leader, { from: lastIndex + 1, through: answer.index }));
+        const lost = { from: lastIndex + 1, through: answer.index };
+        onFound(new OlderCopyError(self, leader, lost, replication().hasFixedMembers));
       }
       return true;
     } catch (error) {
