@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
 import { replacing } from "./admission/error.ts";
+import { withHistory } from "./admission/late-founder.ts";
 import { hintOnUnknown, openAdmission, openHeard } from "./admission/open.ts";
 import {
   demandFirst,
@@ -127,8 +128,9 @@ async function start<S extends Signature>(
     const readable = readableByOthers(options.dataDir);
     if (readable.length > 0)
       log.warn({ readable }, "other users of this machine can read the data: correct this with chmod go=");
-    const admission = recordOf(options.dataDir, identity, known !== null);
-    await demandWelcome(options.dataDir, identity, admission, ask);
+    const record = recordOf(options.dataDir, identity, known !== null);
+    const others = await demandWelcome(options.dataDir, identity, record, ask);
+    const admission = withHistory(record, others, { ...runnable, dataDir: options.dataDir, identity });
     const hasServed = known !== null || admission.standing === "admitted";
     await demandDurable(runnable, setup, storage, hasServed, options);
     if (known === null) writeIdentity(options.dataDir, identity);

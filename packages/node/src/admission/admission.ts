@@ -9,6 +9,7 @@
 import type { Plain } from "@quorate/core";
 import type { MemberId } from "../store/types.ts";
 import { AdmissionError, reasonOf } from "./error.ts";
+import { isRestored } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { isFounder, isSupported, majorityOf, mismatchOf, mismatchOfDirectory } from "./rules.ts";
 import type { Listing } from "./rules.ts";
@@ -61,8 +62,7 @@ export class Admission {
 
   /** Whether the history still lacks its birth mark, although it began with data and so with a list of members. */
   get isUnmarked(): boolean {
-    const { source, mark } = this.#record;
-    return mark === null && source !== null && source !== "";
+    return this.#record.mark === null && isRestored(this.#record);
   }
 
   /** Whether all these members have introduced themselves. Earlier versions do not. */

@@ -12,6 +12,7 @@ import { AdmissionError, replacing } from "./error.ts";
 import { newRecord, readRecord, writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { introductionOf, questionOf, readReception } from "./introduction.ts";
+import type { Introduction } from "./introduction.ts";
 import { mismatchOfDirectory } from "./rules.ts";
 import type { Listing } from "./rules.ts";
 
@@ -125,7 +126,7 @@ export function warnIfAlone(
 
 /**
  * Asks the other members whether they would refuse this directory, so that a mistake is reported at once. Members that can't be
- * reached are asked later; until then the directory does not take part.
+ * reached are asked later; until then the directory does not take part. Returns the introductions of those that have answered.
  *
  * @throws AdmissionError (by rejection)
  */
@@ -134,20 +135,20 @@ export async function demandWelcome(
   { memberId, members, protocol }: Identity,
   record: AdmissionRecord,
   ask: Ask,
-): Promise<void> {
-  if (record.standing === "admitted") return;
+): Promise<readonly Introduction[]> {
+  if (record.standing === "admitted") return [];
   const question = questionOf(introductionOf(memberId, record));
   const others = members.filter(({ id }) => id !== memberId);
   const answers = await Promise.allSettled(
     others.map(async ({ peerUrls }) => readReception(await ask(peerUrls, question))),
   );
-  for (const answer of answers) {
-    if (answer.status === "rejected" || answer.value === null) continue;
-    const { own: other, mismatch } = answer.value;
+  const receptions = answers.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value ?? []) : []));
+  for (const { own: other, mismatch } of receptions) {
     if (mismatch !== null && other.standing === "admitted") {
       throw new AdmissionError(mismatch, memberId, dataDir, [other.member], hasFixedMembers(protocol));
     }
   }
+  return receptions.map(({ own }) => own);
 }
 
 /**

@@ -47,6 +47,11 @@ export function newRecord(standing: Standing, source: string | null): AdmissionR
   return { version: 1, directory: randomBytes(16).toString("hex"), standing, source, mark: null, known: {} };
 }
 
+/** Whether the history is known to have begun with a snapshot. */
+export function isRestored({ source }: Pick<AdmissionRecord, "source">): boolean {
+  return source !== null && source !== "";
+}
+
 /**
  * The record in `directory`, or null if there is no such file: the directory is new, or comes from an earlier version.
  *

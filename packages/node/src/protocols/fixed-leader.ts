@@ -92,6 +92,8 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
     return { epoch, leader: firstLeader(members), appointer: null, log: log.emptyLog(1), snapshot };
   },
 
+  firstLeader,
+
   refusal(request, reason) {
     switch (request) {
       case "transferLeadership":

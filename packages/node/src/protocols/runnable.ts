@@ -94,6 +94,8 @@ export type Runnable<S extends Signature> = {
    * the same at all members.
    */
   restored(chunks: readonly Plain[], term: number, members: readonly NodeId[]): S["durable"];
+  /** The member that begins with an entry of the first term without asking the others. It could be taken for a restored snapshot. */
+  readonly firstLeader?: (voters: readonly NodeId[]) => NodeId | null;
   /** The meaning of a refusal of the protocol's own requests. Null if nothing has to follow from it. */
   refusal(request: RequestBeyond<S>["type"], reason: string): Refusal | null;
   /** Null if the protocol can't transfer leadership. */
