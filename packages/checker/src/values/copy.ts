@@ -16,13 +16,13 @@ export function copyOf<T>(value: T, order: "reverse" | "same" = "reverse"): T {
   return copied(value, order === "reverse") as T;
 }
 
-/** The same, with only those records reversed that `isReversed` picks by their fields. Its answers don't change the order of its calls. */
-export function withReversed<T>(value: T, isReversed: (fields: readonly string[]) => boolean): T {
-  if (Array.isArray(value)) return value.map((item: unknown) => withReversed(item, isReversed)) as T;
+/** The same, with the fields of each record in the order that `orderOf` returns. Its answers don't change the order of its calls. */
+export function withOrders<T>(value: T, orderOf: (fields: readonly string[]) => readonly string[]): T {
+  if (Array.isArray(value)) return value.map((item: unknown) => withOrders(item, orderOf)) as T;
   if (typeof value !== "object" || value === null || !isPlainObject(value)) return copyOf(value);
-  const isPicked = isReversed(Object.keys(value));
-  const entries = Object.entries(value).map(([field, part]) => [field, withReversed<unknown>(part, isReversed)]);
-  return Object.fromEntries(isPicked ? entries.toReversed() : entries) as T;
+  const order = orderOf(Object.keys(value));
+  const parts = new Map(Object.entries(value).map(([field, part]) => [field, withOrders<unknown>(part, orderOf)]));
+  return Object.fromEntries(order.map((field) => [field, parts.get(field)])) as T;
 }
 
 const copies = new WeakMap<object, unknown>();

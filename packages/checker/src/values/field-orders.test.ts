@@ -116,6 +116,18 @@ test("of any two records, some copy reverses only one, however they are nested",
   }
 });
 
+test("any two records have the same order in one copy and different ones in another, whatever their own are", () => {
+  const orders = new FieldOrders();
+  orders.noteVariety([{ a: 1, b: 1, c: 1 }]);
+  const records = ["abc", "acb", "bac", "bca", "cab", "cba"].map((order) =>
+    Object.fromEntries([...order].map((name) => [name, 1])),
+  );
+  for (const pair of records.flatMap((one) => records.map((other) => [one, other]))) {
+    const areSame = orders.unevenCopiesOf(pair).map(([one, other]) => JSON.stringify(one) === JSON.stringify(other));
+    expect(areSame, JSON.stringify(pair)).toEqual([true, false]);
+  }
+});
+
 test("a step may compare records as texts if only the order of other records varies", async () => {
   const entry = { term: 1, index: 1 };
   expect((await run(collector([entry, entry], (_, others) => others))).verdict).toBe("holds");

@@ -1,4 +1,4 @@
-import { withReversed } from "./copy.ts";
+import { withOrders } from "./copy.ts";
 import type { ImpureError } from "./purity.ts";
 
 /** What a search has learnt about orders, as plain data. */
@@ -56,28 +56,29 @@ export class FieldOrders {
   }
 
   /**
-   * Copies in which some records of a kind whose order varies are reversed; none if no such kind occurs twice. If all are reversed,
-   * a function that compares two of them by `JSON.stringify` gives the same result as before. Each copy goes by one bit of the
-   * records' numbers, so for any two of a kind there is a copy that reverses only one.
+   * Copies with other orders in the records of each kind whose order varies; none if no such kind occurs twice. If all are reversed,
+   * a function that compares two of them by `JSON.stringify` gives the same result as before. In the first copy all have sorted
+   * fields. Each further one reverses some of them, by one bit of the records' numbers. So any two of a kind have the same order in
+   * one copy, and different orders in another.
    */
   unevenCopiesOf<T>(value: T): readonly T[] {
     if (this.#varying.size === 0 || suspectsIn(value, this.#names) < 2) return [];
     const copies: T[] = [];
     const counts = new Map<string, number>();
     let most = 0;
-    let bit = 1;
+    let bit = 0;
     do {
       counts.clear();
-      const copy = withReversed(value, (fields) => {
+      const copy = withOrders(value, (fields) => {
         const kind = fields.every((field) => this.#names.has(field)) ? kindOf(fields) : "";
-        if (!this.#varying.has(kind)) return false;
+        if (!this.#varying.has(kind)) return fields;
         const number = counts.get(kind) ?? 0;
         counts.set(kind, number + 1);
         most = Math.max(most, number);
-        return (number & bit) !== 0;
+        return (number & bit) === 0 ? fields.toSorted() : fields.toSorted().toReversed();
       });
       if (most > 0) copies.push(copy);
-      bit *= 2;
+      bit = Math.max(1, bit * 2);
     } while (bit <= most);
     return copies;
   }
