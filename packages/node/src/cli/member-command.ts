@@ -5,6 +5,7 @@ import { ElsewhereError, withAnyMember, withMember } from "./client.ts";
 import type { Connection, MemberClient } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import { howToStart } from "./how-to-start.ts";
 import { listMembers } from "./member-list.ts";
 import { memberAdd, memberPromote, memberRemove, memberUpdate, moveLeader } from "./messages.ts";
 import type { MemberRow } from "./messages.ts";
@@ -53,7 +54,7 @@ export async function memberAddCommand(
   });
   print(`Member ${member.ID} added to cluster ${header.cluster_id}${isLearner ? " as a learner" : ""}.
 
-${howToStart(name, member, members)}`);
+${howToStart(name, member, members, connection)}`);
   return EXIT.ok;
 }
 
@@ -75,39 +76,10 @@ async function withHolder(
   if (holder === undefined) return error;
   const more =
     holder.clientURLs.length === 0
-      ? `The member ${holder.ID} was added with this URL, and has not started yet. ${howToStart(name, holder, members)}`
+      ? `The member ${holder.ID} was added with this URL, and has not started yet. ${howToStart(name, holder, members, connection)}`
       : `${labelOf(holder)} has this URL already. If you want to replace it, remove it first: ` +
         `\`${nextCommand(`member remove ${holder.ID}`, connection)}\`.`;
   return new UserError(error.exitCode, `${error.message}\n${more}`);
-}
-
-function howToStart(name: string, { ID, peerURLs }: MemberRow, members: readonly MemberRow[]): string {
-  // The cluster does not know the new member's name yet, nor those of others that have not started. These are not needed.
-  const cluster = members
-    .map((other) => (other.ID === ID ? { ...other, name } : other))
-    .filter((other) => other.name !== "")
-    .flatMap((other) => other.peerURLs.map((url) => `${other.name}=${url}`));
-  const urls = peerURLs.join(",");
-  return `Start it with:
-  npx quorate serve --name ${name} --initial-cluster-state existing \\
-    --initial-cluster ${cluster.join(",")} \\
-    --initial-advertise-peer-urls ${urls} --listen-peer-urls ${urls} \\
-    --listen-client-urls ...${certificateFlags(peerURLs, members)}
-
-If the other members have the flag --protocol, add the same.`;
-}
-
-/** The certificate flags for a member, if the cluster uses TLS. */
-function certificateFlags(peerUrls: readonly string[], members: readonly MemberRow[]): string {
-  const isTls = (url: string): boolean => url.startsWith("https:");
-  const forPeers = "--peer-cert-file ... --peer-key-file ... --peer-trusted-ca-file ...";
-  const forClients = "--cert-file ... --key-file ...";
-  return [
-    ...(peerUrls.some(isTls) ? [forPeers] : []),
-    ...(members.some(({ clientURLs }) => clientURLs.some(isTls)) ? [forClients] : []),
-  ]
-    .map((flags) => ` \\\n    ${flags}`)
-    .join("");
 }
 
 export async function memberRemoveCommand(connection: Connection, word: string): Promise<ExitCode> {
