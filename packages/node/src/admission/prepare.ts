@@ -99,7 +99,8 @@ export function warnOfMove(
   log.warn(
     { listed: own.peerUrls, advertised: advertisePeerUrls },
     "the list of members has another address for this one. If it has moved, tell the others: " +
-      `quorate member update ${name} --peer-urls ${advertisePeerUrls.join(",")}`,
+      `quorate member update ${name} --peer-urls ${advertisePeerUrls.join(",")}. That needs a quorum: if most members have ` +
+      "moved at once, save a snapshot of one, and restore all from it",
   );
 }
 

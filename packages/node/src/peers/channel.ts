@@ -41,7 +41,6 @@ type State =
   | {
       readonly type: "open";
       readonly dialled: Dialled;
-      readonly url: string;
       readonly since: number;
       readonly features: readonly string[];
     }
@@ -130,11 +129,13 @@ export class Channel {
     if (this.#state.type === "idle") this.#connect();
   }
 
-  /** Takes the peer's new addresses if it is connected to one of them. Returns whether it is. */
+  /**
+   * If it is open, takes the peer's new addresses for its next connection, and returns true. The peer may not have moved yet, or the
+   * addresses may be wrong, and their correction needs a quorum.
+   */
   continueWith(urls: readonly string[]): boolean {
-    const isKept = this.#state.type === "open" && urls.includes(this.#state.url);
-    if (isKept) this.#urls = urls;
-    return isKept;
+    if (this.isOpen) this.#urls = urls;
+    return this.isOpen;
   }
 
   /**
@@ -288,7 +289,7 @@ export class Channel {
   }
 
   #onOpen(dialled: Dialled, url: string, features: readonly string[]): void {
-    this.#state = { type: "open", dialled, url, since: performance.now(), features };
+    this.#state = { type: "open", dialled, since: performance.now(), features };
     this.#failingSince = null;
     this.#isBypassed = false;
     this.#errors = [];

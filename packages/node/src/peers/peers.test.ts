@@ -147,26 +147,23 @@ test("a question whose connection breaks is closed, and one that never left is u
 });
 
 test("addresses are tried in turn, and may change", async () => {
-  const [a, b, c] = [await openMember("a"), await openMember("b"), await openMember("b")];
+  const [a, b] = [await openMember("a"), await openMember("b")];
   b.peers.setPeer(a.id, [a.url]);
-  c.peers.setPeer(a.id, [a.url]);
+  a.peers.setPeer(b.id, [urlOf(1)]);
   a.peers.setPeer(b.id, [urlOf(1), "nonsense", b.url]);
   await until(() => isConnected(a, b));
   expect(warnings(a).some((line) => line.includes("is not a peer's address"))).toBe(true);
-  a.peers.setPeer(b.id, [c.url]);
-  await until(() => isConnected(a, c));
   a.peers.send(b.id, 1);
-  await until(() => c.got.length === 1);
-  expect(b.got).toHaveLength(0);
+  await until(() => b.got.length === 1);
 });
 
-test("a connection stays if its address is among the new ones, which are tried once it breaks", async () => {
+test("a connection stays when its peer gets other addresses, which are tried once it breaks", async () => {
   const [a, b, c] = [await openMember("a"), await openMember("b"), await openMember("b")];
   acquaint(a, b);
   c.peers.setPeer(a.id, [a.url]);
   await until(() => isConnected(a, b));
   a.peers.send(b.id, 1);
-  a.peers.setPeer(b.id, [c.url, b.url]);
+  a.peers.setPeer(b.id, [c.url]);
   expect(isConnected(a, b)).toBe(true);
   await until(() => b.got.length === 1);
   await b.peers.close();

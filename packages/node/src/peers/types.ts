@@ -128,7 +128,7 @@ export type PeerStatus = {
 export type Peers = {
   /** The addresses on which it listens, with the ports that the system chose. */
   readonly addresses: readonly PeerAddress[];
-  /** Adds a peer, or changes its addresses: `http://host:port` or `https://host:port`, tried in turn. */
+  /** Adds a peer, or changes its addresses: `http://host:port` or `https://host:port`, tried in turn. Open connections stay. */
   setPeer(peer: NodeId, urls: readonly string[]): void;
   removePeer(peer: NodeId): void;
   /**

@@ -110,7 +110,6 @@ test("a member comes back after all others have moved", async () => {
   for (const name of ["m1", "m2"]) {
     const urls = (await freePorts(1)).map((port) => `http://127.0.0.1:${port}`);
     const { memberId } = cluster.node(name).member;
-    // Only the leader is sure to hear of the commit, since it sends to the new address from then on.
     await cluster.eventually(`${name} has moved`, async () => {
       return (await cluster.node(await cluster.leader()).member.updateMember(memberId, urls)).ok;
     });
@@ -120,6 +119,22 @@ test("a member comes back after all others have moved", async () => {
   }
   await cluster.run("m3");
   await expectNeeded("m3", "m2");
+});
+
+test("a wrong address can be corrected, though the quorum needs its member", async () => {
+  cluster = await LocalCluster.start(2);
+  const leader = await cluster.leader();
+  const moved = leader === "m1" ? "m2" : "m1";
+  const { member } = cluster.node(moved);
+  const wrong = (await freePorts(1)).map((port) => `http://127.0.0.1:${port}`);
+  for (const urls of [wrong, cluster.optionsOf(moved).advertisePeerUrls]) {
+    await cluster.eventually(
+      "the address is changed",
+      async () => (await member.updateMember(member.memberId, urls)).ok,
+    );
+    await cluster.write(moved, "key", urls.join());
+  }
+  expect(cluster.log.filter((line) => line.includes("lost the connection"))).toEqual([]);
 });
 
 test("a move that was refused does not keep members apart after a restart", async () => {
