@@ -120,7 +120,7 @@ test("any two records have the same order in one copy and different ones in anot
   const orders = new FieldOrders();
   orders.noteVariety([{ a: 1, b: 1, c: 1 }]);
   const records = ["abc", "acb", "bac", "bca", "cab", "cba"].map((order) =>
-    Object.fromEntries([...order].map((name) => [name, 1])),
+    Object.fromEntries(order.split("").map((name) => [name, 1])),
   );
   for (const pair of records.flatMap((one) => records.map((other) => [one, other]))) {
     const areSame = orders.unevenCopiesOf(pair).map(([one, other]) => JSON.stringify(one) === JSON.stringify(other));
