@@ -36,18 +36,15 @@ test("a spec that exits the process fails the gate, which still runs the others"
   expect(stderr).not.toContain("internal error");
 });
 
-test("an error in a promise that a spec does not await fails its model, and no other", async () => {
-  for (const name of ["forgets", "whole"]) await workplace.check("init", name, "--specs", "awaiting");
+test("an error in a promise that a spec does not await ends the command before a verdict", async () => {
+  await workplace.check("init", "forgets", "--specs", "awaiting");
   const spec = workplace.read("awaiting/forgets/spec.ts");
   const asserts = `asserts: () => (Promise.reject(new Error("my own mistake")), true),`;
   workplace.write("awaiting/forgets/spec.ts", spec.replace("always: {", `always: { ${asserts}`));
-  const told = /forgets:crash: .* in a promise or a timer: Error: my own mistake\n {2}at .*forgets\/spec\.ts:\d+/;
-  const gate = await workplace.check("--specs", "awaiting");
-  expect([gate.code, gate.stdout]).toEqual([75, expect.stringMatching(told)]);
-  expect(gate.stdout).toContain("3 of 4 models and mutants");
-  for (const words of [["run"], ["run", "--workers", "2"], ["simulate", "--runs", "1"]]) {
-    const ended = await workplace.check(...words, "forgets:crash", "--specs", "awaiting");
-    expect(ended, words.join(" ")).toMatchObject({ code: 75, stdout: "", stderr: expect.stringMatching(told) });
+  const stderr = expect.stringMatching(/a promise or a timer: Error: my own mistake\n {2}at .*forgets\/spec\.ts:\d+/);
+  for (const line of ["", "run forgets", "run forgets --workers 2", "simulate forgets:crash --runs 1"]) {
+    const ended = await workplace.check(...`${line} --specs awaiting`.trim().split(" "));
+    expect(ended, line).toMatchObject({ code: 75, stdout: expect.not.stringMatching(/holds|broke/), stderr });
   }
 });
 

@@ -25,7 +25,7 @@ import type { ShardOptions } from "../gate/shard.ts";
 import { simulateCommand } from "./simulate-command.ts";
 import type { SimulateOptions } from "./simulate-command.ts";
 import { commandLine } from "../report/command-line.ts";
-import { keepUncaught, takeUncaught } from "../uncaught.ts";
+import { blameUncaught } from "../uncaught.ts";
 import { version } from "../version.ts";
 import { recordingCommand } from "./recording-command.ts";
 import type { RecordingOptions } from "./recording-command.ts";
@@ -269,8 +269,7 @@ program.allowExcessArguments().action(async (options: GateOptions, { args: [word
   await finishSaving(options, gateCommand);
 });
 
-keepUncaught((error) => process.exit(exitCodeOf(error)));
-process.on("exit", rejectUncaught);
+process.on("uncaughtException", (error) => process.exit(exitCodeOf(blameUncaught(error))));
 let earlyEnd = "has called process.exit";
 // Node emits this only if it has nothing left to do.
 process.once("beforeExit", () => (earlyEnd = "awaits a promise that never settles"));
@@ -287,12 +286,6 @@ function rejectEarlySuccess(code: number): void {
     `quorate-check: The spec's code ${earlyEnd}, so the command ends without a verdict. Remove that.\n`,
   );
   finish(EXIT.evaluation);
-}
-
-/** For errors that have come after the last search, or in a command without one. */
-function rejectUncaught(code: number): void {
-  const error = takeUncaught();
-  if (error !== null && code === EXIT.ok) finish(exitCodeOf(error));
 }
 
 function finish(code: ExitCode): void {

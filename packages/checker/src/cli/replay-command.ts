@@ -31,7 +31,7 @@ import { emitTest } from "./emit-test.ts";
 import { interruption } from "./interruption.ts";
 import { resultOfOnly, withOnly } from "../gate/jobs.ts";
 import { asUserErrors, buildSpec, runSpec } from "../run-spec.ts";
-import { withoutUncaught } from "../uncaught.ts";
+import { afterUncaught } from "../uncaught.ts";
 import { pictureLines, savePicture, savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
 import { reportSaved, specNamedIn } from "./traces.ts";
@@ -113,10 +113,7 @@ async function searchAgain(
   const onProgress = (progress: Progress): void => console.progress(name, progress);
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(length, kind) };
   const only = withOnly(spec, property);
-  const found = await withoutUncaught(
-    name,
-    runSpec(name, only, parameters, limits, { onProgress, signal: interruption() }),
-  );
+  const found = await afterUncaught(runSpec(name, only, parameters, limits, { onProgress, signal: interruption() }));
   const result = resultOfOnly(found, property);
   console.clearProgress();
   reportTrace(console, result);

@@ -105,8 +105,8 @@ test.concurrent("a spec that exits the process with 0 does not pass", async () =
   expect(code).toBe(EXIT.evaluation);
 });
 
-test.concurrent("an error that a spec throws after the search still fails the command", async () => {
-  const late = `process.once("beforeExit", () => setImmediate(() => { throw new Error("too late"); }));`;
+test.concurrent("an error that a spec throws after the search ends the command, though its timer goes on", async () => {
+  const late = `process.once("beforeExit", () => setInterval(() => { throw new Error("too late"); }, 1));`;
   workplace.write("late.ts", `${late}\n${workplace.read("counter.ts")}`);
   const { stderr, code } = await workplace.check("run", "late.ts");
   expect([stderr, code]).toEqual([expect.stringContaining("a timer: Error: too late"), EXIT.evaluation]);

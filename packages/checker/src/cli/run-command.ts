@@ -36,7 +36,7 @@ import { engineMaker, engineSupply } from "../workers/fresh-engine.ts";
 import type { Engines } from "../workers/fresh-engine.ts";
 import { interruption } from "./interruption.ts";
 import { buildSpec, roomFor, runSpec } from "../run-spec.ts";
-import { withoutUncaught } from "../uncaught.ts";
+import { afterUncaught } from "../uncaught.ts";
 import { ShardRun } from "../gate/shard.ts";
 import type { ShardOptions, Verdict, Work } from "../gate/shard.ts";
 import { continuationLines } from "./continuation.ts";
@@ -199,7 +199,7 @@ async function runOne(
   const explore = (given: Spec): Promise<RunResult> => {
     const { millisecondsMax = Number.POSITIVE_INFINITY } = limits;
     const left = { ...limits, millisecondsMax: Math.max(0, millisecondsMax - (performance.now() - started)) };
-    return withoutUncaught(title, runSpec(title, given, parameters, left, { onProgress, signal, engines }));
+    return afterUncaught(runSpec(title, given, parameters, left, { onProgress, signal, engines }));
   };
   const result =
     workers > 1

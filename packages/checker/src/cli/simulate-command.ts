@@ -14,7 +14,7 @@ import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { interruption } from "./interruption.ts";
 import { buildSpec } from "../run-spec.ts";
-import { withoutUncaught } from "../uncaught.ts";
+import { afterUncaught } from "../uncaught.ts";
 import { savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
 import { reportSaved, saveTraces } from "./traces.ts";
@@ -73,7 +73,7 @@ export async function simulateCommand(words: readonly string[], given: SimulateO
       ),
     signal,
   );
-  const result = await withoutUncaught(title, simulation).catch((error: unknown) => {
+  const result = await afterUncaught(simulation).catch((error: unknown) => {
     if (error instanceof SubjectError || error instanceof RangeError) {
       throw new UserError(EXIT.load, `${title}: ${error.message}.`);
     }

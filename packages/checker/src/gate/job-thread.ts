@@ -3,9 +3,9 @@
 import { parentPort } from "node:worker_threads";
 import { Linker } from "../mutants/linker.ts";
 import type { Progress } from "../run.ts";
-import { withoutUncaught } from "../uncaught.ts";
+import { afterUncaught } from "../uncaught.ts";
 import { engineMakerOf, engineSupply } from "../workers/fresh-engine.ts";
-import { countsOf, doJob, jobTitle } from "./jobs.ts";
+import { countsOf, doJob } from "./jobs.ts";
 import type { ThreadMessage, ThreadTask } from "./pool.ts";
 import { failureOf, forbidExit, sendable } from "../workers/thread.ts";
 
@@ -33,8 +33,7 @@ parentPort?.on("message", (task: ThreadTask) => {
 async function handle({ job, proved, edited }: Extract<ThreadTask, { type: "job" }>): Promise<void> {
   try {
     const onProgress = (progress: Progress): void => post({ type: "progress", progress });
-    const work = doJob(job, onProgress, enginesFor?.(countsOf(job)), { linker, proved, edited });
-    const done = await withoutUncaught(jobTitle(job), work);
+    const done = await afterUncaught(doJob(job, onProgress, enginesFor?.(countsOf(job)), { linker, proved, edited }));
     post({ type: "done", result: { ...done, result: sendable(done.result) } });
   } catch (error) {
     post(failureOf(error));

@@ -13,6 +13,7 @@ import { compileMutant } from "../mutants/load-mutant.ts";
 import { ProvedModels } from "./proved-models.ts";
 import type { ProvedModel } from "./proved-models.ts";
 import { engineSource } from "../workers/fresh-engine.ts";
+import { blameUncaught } from "../uncaught.ts";
 import { errorOf, moduleAt, startThread } from "../workers/thread.ts";
 import type { Failure } from "../workers/thread.ts";
 
@@ -136,6 +137,8 @@ function compileInTurn(
 class Thread {
   readonly #worker = startThread(moduleAt("./job-thread.ts", import.meta.url));
   #hasModules = false;
+  /** The error that has ended it, which may come between two jobs. */
+  #error: Error | null = null;
 
   constructor() {
     this.#worker.unref();
@@ -156,8 +159,9 @@ class Thread {
   do(task: Extract<ThreadTask, { type: "job" }>, onProgress: (progress: Progress) => void): Promise<JobEnd> {
     this.#worker.ref();
     return new Promise<JobEnd>((resolve, reject) => {
+      if (this.#error !== null) throw this.#error;
       this.#worker.removeAllListeners();
-      this.#worker.on("error", reject);
+      this.#worker.on("error", (error) => reject((this.#error = blameUncaught(error))));
       this.#worker.on("exit", () => reject(new Error(`${jobTitle(task.job)} was ended.`)));
       this.#worker.on("message", (message: ThreadMessage) => {
         switch (message.type) {

@@ -5,7 +5,7 @@ import { parentPort, workerData } from "node:worker_threads";
 import { loadSpec } from "../catalog/load.ts";
 import { engineMakerOf, engineSupply } from "./fresh-engine.ts";
 import { runSpec } from "../run-spec.ts";
-import { withoutUncaught } from "../uncaught.ts";
+import { afterUncaught } from "../uncaught.ts";
 import { failureOf, forbidExit, sendable } from "./thread.ts";
 import type { Progress } from "../run.ts";
 import type { Order, Share } from "./share.ts";
@@ -37,7 +37,7 @@ try {
   const [[source], spec] = await Promise.all([once(port, "message") as Promise<[string]>, loadSpec(files)]);
   const engines = engineSupply(engineMakerOf(source))(null);
   const onProgress = (progress: Progress): void => post({ type: "progress", progress });
-  const result = await withoutUncaught(title, runSpec(title, spec, parameters, limits, { onProgress, engines, share }));
+  const result = await afterUncaught(runSpec(title, spec, parameters, limits, { onProgress, engines, share }));
   post({ type: "done", result: sendable(result) });
 } catch (error) {
   post(failureOf(error));

@@ -6,6 +6,7 @@ import { isComplete } from "../run.ts";
 import type { Progress, RunResult } from "../run.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { engineSource } from "./fresh-engine.ts";
+import { blameUncaught } from "../uncaught.ts";
 import { errorOf, moduleAt, startThread } from "./thread.ts";
 import { Coordinator } from "./coordinator.ts";
 import type { Task, TaskMessage } from "./task.ts";
@@ -60,7 +61,7 @@ export async function runTogether(
         (thread, part) =>
           new Promise<void>((resolve, reject) => {
             source.then((text) => thread.postMessage(text), reject);
-            thread.on("error", reject);
+            thread.on("error", (error) => reject(blameUncaught(error)));
             thread.on("exit", () => reject(new Error(`A thread that explores ${work.title} was ended.`)));
             thread.on("message", (message: TaskMessage) => {
               switch (message.type) {

@@ -17,13 +17,12 @@ test("a failure can be sent by a thread with its message and stack, whatever the
   expect(sent?.cause).toMatchObject({ stack: thrown.stack });
 });
 
-test("a thread that may not exit still ends after an uncaught error of the checker", async () => {
+test("a thread that may not exit still ends in order after an uncaught error", async () => {
   const source = `
     require("tsx/cjs");
-    const { errorOf, forbidExit } = require(${JSON.stringify(fileURLToPath(new URL("thread.ts", import.meta.url)))});
-    forbidExit();
-    setImmediate(() => { throw errorOf({ type: "error", message: "a bug" }); });`;
+    require(${JSON.stringify(fileURLToPath(new URL("thread.ts", import.meta.url)))}).forbidExit();
+    setImmediate(() => { throw new Error("my own mistake"); });`;
   const thread = new Worker(source, { eval: true });
   const code = new Promise((resolve) => thread.on("exit", resolve));
-  expect([await once(thread, "error"), await code]).toMatchObject([[{ message: "a bug" }], 1]);
+  expect([await once(thread, "error"), await code]).toMatchObject([[{ message: "my own mistake" }], 1]);
 });

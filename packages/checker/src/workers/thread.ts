@@ -5,7 +5,6 @@ import { Worker } from "node:worker_threads";
 import { UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import type { RunResult } from "../run-result.ts";
-import { keepUncaught } from "../uncaught.ts";
 
 /** An error in the form in which a thread sends it. */
 export type Failure =
@@ -32,19 +31,15 @@ export function moduleAt(path: `${string}.ts`, from: string): URL {
   return new URL(from.endsWith(".js") ? path.replace(/\.ts$/, ".js") : path, from);
 }
 
-/**
- * Keeps a spec from ending this thread without a result. `process.exit` becomes an error of the function that calls it, and uncaught
- * errors are kept for `withoutUncaught`.
- */
+/** Makes `process.exit` an error of the spec's function that calls it. It would end this thread without a result. */
 export function forbidExit(): void {
   const exit = process.exit.bind(process);
   process.exit = () => {
     throw new Error("it calls process.exit, which would end the search without a verdict");
   };
-  keepUncaught((error) => {
-    // Node itself calls it to end the thread.
+  // Node itself calls it to end a thread after an uncaught error.
+  process.once("uncaughtExceptionMonitor", () => {
     process.exit = exit;
-    throw error;
   });
 }
 
