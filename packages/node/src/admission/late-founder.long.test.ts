@@ -38,7 +38,7 @@ async function expectSaved(): Promise<void> {
   }
 }
 
-test("an empty founder is refused while the restored ones don't serve, and can be restored then", async () => {
+test("an empty founder is refused while too few are restored, and can be restored then", async () => {
   cluster = await LocalCluster.plan(3);
   await restore("m1");
   for (const name of ["m2", "m3"]) {
@@ -51,7 +51,7 @@ test("an empty founder is refused while the restored ones don't serve, and can b
   await expectSaved();
 });
 
-/** Restores two of three members, which then serve. Returns the third. Its id is the lowest, so in most protocols it would lead first. */
+/** Restores two of three members, and starts them. Returns the third. Its id is the lowest, so in most protocols it would lead first. */
 async function restoreOthers(protocol: string): Promise<string> {
   cluster = await LocalCluster.plan(3, { protocol });
   const idOf = (name: string): string => foundCluster(cluster.optionsOf(name)).memberId;
@@ -70,18 +70,20 @@ async function restoreOthers(protocol: string): Promise<string> {
 }
 
 test.each(protocolNames.filter((name) => name !== "fixed-leader"))(
-  "with %s, an empty founder gets the data from restored ones that serve",
+  "with %s, an empty founder gets the data from restored ones",
   async (protocol) => {
     const late = await restoreOthers(protocol);
+    await expect(cluster.run(late)).rejects.toThrow("another history");
     const { member } = await cluster.run(late, joining);
     await expectSaved();
     expect(member.view.voters).toContain(member.memberId);
   },
 );
 
-test("a fixed leader has to be restored, also after a failover", async () => {
+test("a fixed leader has to be restored, also after a failover, and whatever flags it tries", async () => {
   const late = await restoreOthers("fixed-leader");
   await expect(cluster.run(late, joining)).rejects.toThrow(/\(snapshot restore\)\.$/);
+  await expect(cluster.run(late, { initialClusterState: "new" })).rejects.toThrow("another history");
   rmSync(cluster.optionsOf(late).dataDir, { recursive: true });
   await restore(late);
   await expectSaved();

@@ -6,34 +6,45 @@ import { foundCluster } from "../server/bootstrap.ts";
 import { introductionOf } from "./introduction.ts";
 import { withHistory } from "./late-founder.ts";
 import { newRecord, readRecord } from "./record.ts";
+import type { Standing } from "./record.ts";
 import { mismatchOf } from "./rules.ts";
 
-const initialCluster = ["a", "b", "c"].map((name) => ({ name, peerUrls: [`http://${name}:2380`] }));
-const founder = foundCluster({ initialCluster, name: "a", token: "token", protocol: "raft" });
-const late = { ...founder, bootstrap: [] };
+const other = (source: string | null, mark: string | null = null, standing: Standing = "founding") =>
+  introductionOf("1", { ...newRecord(standing, source), mark });
 
-const other = (source: string | null, mark: string | null) =>
-  introductionOf("1", { ...newRecord("admitted", source), mark });
-
-function stored(others: Parameters<typeof withHistory>[1], record = newRecord("joining", null)) {
+/** The record of a late founder, and the one on its disk. */
+function start(size: number, others: Parameters<typeof withHistory>[1], record = newRecord("joining", null)) {
   const dataDir = mkdtempSync(join(tmpdir(), "quorate-test-"));
   onTestFinished(() => rmSync(dataDir, { recursive: true }));
-  const bound = withHistory(record, others, { dataDir, identity: late });
-  expect(readRecord(dataDir)).toEqual(bound);
-  return bound;
+  const initialCluster = Array.from({ length: size }, (_, at) => ({
+    name: `m${at}`,
+    peerUrls: [`http://m${at}:2380`],
+  }));
+  const identity = { ...foundCluster({ initialCluster, name: "m0", token: "token", protocol: "raft" }), bootstrap: [] };
+  return { record: withHistory(record, others, { dataDir, identity }), stored: readRecord(dataDir) };
 }
 
-test("a late founder is refused by a restored history without a mark, also if its members take part", () => {
-  expect(() => stored([other(null, null), other("hash", null)])).toThrow("once the others serve");
+test.each([
+  [2, 1],
+  [3, 2],
+  [4, 2],
+  [5, 3],
+])("of %i founders, %i have to be restored from one file before an empty one joins", (size, needed) => {
+  const restored = Array.from({ length: needed }, () => other("hash"));
+  expect(start(size, restored).stored?.source).toBe("hash");
+  expect(() => start(size, [...restored.slice(1), other("hash", null, "joining")])).toThrow("restore it");
+  if (needed > 1) expect(() => start(size, [...restored.slice(1), other("other hash")])).toThrow("restore it");
 });
 
-test("it keeps the history that has a mark, so it starts again while the others are down", () => {
-  const record = stored([other("hash", null), other("hash", "mark")]);
-  expect(stored([], record)).toMatchObject({ source: "hash", mark: "mark" });
+test("one member of a history with a mark is enough, and a later start needs none", () => {
+  const { record, stored } = start(3, [other(null), other("hash", "mark", "admitted")]);
+  expect(stored).toMatchObject({ source: "hash", mark: "mark" });
+  expect(start(3, [], record).record).toEqual(stored);
 });
 
-test("if none tells it the history, restored members refuse it later", () => {
-  const record = stored([other(null, null)]);
-  expect(mismatchOf(newRecord("admitted", "hash"), introductionOf(late.memberId, record))).toBe("otherHistory");
-  expect(mismatchOf(newRecord("admitted", ""), introductionOf(late.memberId, record))).toBeNull();
+test("if none tells it the history, restored members refuse it, and its next start asks again", () => {
+  const { record, stored } = start(3, [other(null)]);
+  expect(mismatchOf(newRecord("admitted", "hash"), introductionOf("2", record))).toBe("otherHistory");
+  expect(mismatchOf(newRecord("admitted", ""), introductionOf("2", record))).toBeNull();
+  expect(stored).toBeNull();
 });

@@ -9,7 +9,7 @@ import type { PeerLog } from "../peers/index.ts";
 import type { Identity } from "../server/identity.ts";
 import type { Member, MemberId } from "../store/types.ts";
 import { AdmissionError, replacing } from "./error.ts";
-import { newRecord, readRecord, writeRecord } from "./record.ts";
+import { isRestored, newRecord, readRecord, writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { introductionOf, questionOf, readReception } from "./introduction.ts";
 import type { Introduction } from "./introduction.ts";
@@ -21,13 +21,14 @@ type Ask = (urls: readonly string[], question: Plain) => Promise<Plain>;
 
 /**
  * The record of `dataDir`, which is created if there is none. A directory with an identity but no record comes from an earlier
- * version and already takes part.
+ * version and already takes part. A record without an identity may be left from a refused start with other flags, and is then
+ * replaced: no member has noted it.
  *
  * @throws IdentityError if the record can't be used
  */
 export function recordOf(dataDir: string, { bootstrap }: Identity, isKnown: boolean): AdmissionRecord {
   const found = readRecord(dataDir);
-  if (found !== null) return found;
+  if (found !== null && (isKnown || found.standing === "admitted" || isRestored(found))) return found;
   const isJoining = bootstrap.length === 0;
   const made = isKnown
     ? newRecord("admitted", "")
