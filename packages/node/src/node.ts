@@ -3,6 +3,7 @@
 import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
+import { DroppedMessages } from "./admission/dropped.ts";
 import { replacing } from "./admission/error.ts";
 import { withHistory } from "./admission/late-founder.ts";
 import { hintOnUnknown, openAdmission, openHeard } from "./admission/open.ts";
@@ -237,11 +238,15 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   let member: Member | null = null;
   let transport: Peers | null = null;
   const heard = openHeard(options.dataDir, given.admission, () => transport, log);
+  const dropped = new DroppedMessages();
   const admission = openAdmission({
     ...given,
     heard,
     log,
     voters: () => member?.view.voters ?? [],
+    onAdmitted: () => {
+      if (transport !== null) dropped.report(transport);
+    },
     onRefused: (error) => fail(error),
   });
   const peers = await openPeers({
@@ -254,6 +259,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     limits: { orderWaitMs: options.electionMs / 3 },
     onMessage: (from, message) => {
       if (admission.isAdmitted) member?.receive(from, message);
+      else dropped.note(from);
     },
     onAsk: async (from, question) => {
       const answer = admission.answer(from, question) ?? heard.answer(from, question);
@@ -269,6 +275,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
       log.info({ peer, isConnected }, isConnected ? "connected to a peer" : "lost the connection to a peer");
       if (!isConnected) return;
       void heard.exchange(peer);
+      if (admission.isAdmitted) dropped.report(peers);
       member?.onConnected(peer, admission.isAdmitted);
     },
     log,

@@ -84,9 +84,10 @@ export function openAdmission(given: {
   readonly heard: HeardDirectories;
   readonly log: PeerLog;
   readonly voters: () => readonly MemberId[];
+  readonly onAdmitted: () => void;
   readonly onRefused: (error: Error) => void;
 }): Admission {
-  const { options, identity, admission: record, heard, log, voters, onRefused } = given;
+  const { options, identity, admission: record, heard, log, voters, onAdmitted, onRefused } = given;
   const { dataDir } = options;
   if (record.standing !== "admitted") {
     const text = "the data directory is new: this member takes part once enough of the others have noted that";
@@ -118,6 +119,7 @@ export function openAdmission(given: {
     voters,
     onAdmitted: () => {
       log.info({ dataDir }, "this member is admitted to the cluster");
+      onAdmitted();
     },
     onWaiting: (listings) => {
       const lists = [...listings].map(([id, listing]) => `${id} names ${listing.voters.join(", ")}`).join("; ");

@@ -26,6 +26,8 @@ export type Question =
   | { readonly type: "acknowledged" }
   /** Tells a member where the asking one is. Earlier versions don't know it. */
   | { readonly type: "addresses"; readonly peerUrls: readonly string[] }
+  /** Tells a member that messages from it were dropped. Earlier versions don't know it. */
+  | { readonly type: "dropped" }
   /** Asks for the cluster's identity. A joining member asks this, since it only knows addresses. */
   | { readonly type: "cluster" };
 
@@ -42,6 +44,7 @@ const question: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("mayChange"), change }),
   z.strictObject({ type: z.literal("acknowledged") }),
   z.strictObject({ type: z.literal("addresses"), peerUrls: z.array(z.string()) }),
+  z.strictObject({ type: z.literal("dropped") }),
   z.strictObject({ type: z.literal("cluster") }),
 ]);
 

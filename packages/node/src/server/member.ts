@@ -325,6 +325,9 @@ export class Member implements Backend {
       case "addresses":
         this.#membership.addresses.onTold(from, question.peerUrls);
         return null;
+      case "dropped":
+        this.onLoss(from);
+        return null;
       case "acknowledged":
         return this.#replication.acknowledgedBy(from);
     }
