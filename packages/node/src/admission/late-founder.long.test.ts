@@ -51,6 +51,13 @@ test("an empty founder is refused while too few are restored, and can be restore
   await expectSaved();
 });
 
+test("of two founders one may be empty, since it can't lead without the other", async () => {
+  cluster = await LocalCluster.plan(2);
+  await restore("m1");
+  await cluster.run("m2", joining);
+  expect(await read(cluster.node("m2"), "key")).toBe("saved");
+});
+
 /** Restores two of three members, and starts them. Returns the third. Its id is the lowest, so in most protocols it would lead first. */
 async function restoreOthers(protocol: string): Promise<string> {
   cluster = await LocalCluster.plan(3, { protocol });

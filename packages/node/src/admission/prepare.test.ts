@@ -1,7 +1,11 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import type { Identity } from "../server/identity.ts";
 import type { Member } from "../store/types.ts";
-import { demandOwn, warnOfMove } from "./prepare.ts";
+import { demandOwn, recordOf, warnOfMove } from "./prepare.ts";
+import { newRecord, writeRecord } from "./record.ts";
 
 function member(name: string, port: number): Member {
   return { id: `id-${name}`, name, peerUrls: [`http://127.0.0.1:${port}`], clientUrls: [], isLearner: false };
@@ -13,6 +17,18 @@ const identity: Identity = { version: 1, protocol: "raft", clusterId: "c", membe
 function start(name: string, port: number, listed: readonly Member[] = members): void {
   demandOwn({ dataDir: "folder", name, advertisePeerUrls: [`http://127.0.0.1:${port}`] }, identity, listed);
 }
+
+test.each([
+  ["of a refused start is replaced", newRecord("founding", ""), false, false],
+  ["of a member that waits for its admission stays", newRecord("founding", ""), true, true],
+  ["that has taken part stays without its identity", newRecord("admitted", ""), false, true],
+  ["of restored data stays without its identity", newRecord("founding", "hash"), false, true],
+])("the record %s", (_, record, isKnown, isKept) => {
+  const dataDir = mkdtempSync(join(tmpdir(), "quorate-test-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  writeRecord(dataDir, record);
+  expect(recordOf(dataDir, identity, isKnown).directory === record.directory).toBe(isKept);
+});
 
 test("a member does not start with another one's data", () => {
   for (const listed of [members, []]) {

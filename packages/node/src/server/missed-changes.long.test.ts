@@ -58,7 +58,7 @@ test("a founder that starts late is admitted, though another founder has been re
   await expectNeeded("m3", "m4");
 });
 
-/** The first start of the founder m3, as if it joined. Its list of members is no longer that of the founders. */
+/** Starts m3 for the first time, after the members have changed, and checks that it can lead. */
 async function expectLateLeader(): Promise<void> {
   const { member } = await cluster.run("m3", { initialClusterState: "existing" });
   await cluster.eventually("m3 leads", async () => {

@@ -24,6 +24,7 @@ class Rig {
     isSettled: true,
   };
   keepsAcknowledged = true;
+  hasFixedMembers = false;
   asked = 0;
   answer: Plain | Error = null;
   readonly #check = new OlderCopyCheck({
@@ -54,6 +55,14 @@ test("a log that lacks what it had acknowledged in this term is found", async ()
   rig.answer = { term: 3, index: 9 };
   await rig.turn();
   expect(rig.found).toEqual([expect.stringContaining("lacks the entries 8 to 9")]);
+});
+
+test("with fixed members, the advice is a restore", async () => {
+  const rig = new Rig();
+  rig.hasFixedMembers = true;
+  rig.answer = { term: 3, index: 9 };
+  await rig.turn();
+  expect(rig.found).toEqual([expect.stringContaining("snapshot restore")]);
 });
 
 test("a log that has all of it is not asked about again", async () => {

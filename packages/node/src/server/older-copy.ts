@@ -38,7 +38,7 @@ type Options = {
   readonly timeoutMs: number;
   /** The time before a question without an answer is repeated: a member hears from its leader before it can ask it. */
   readonly retryMs: number;
-  readonly replication: () => Pick<Replication, "view" | "keepsAcknowledged"> & { readonly hasFixedMembers?: boolean };
+  readonly replication: () => Pick<Replication, "view" | "keepsAcknowledged" | "hasFixedMembers">;
   readonly onFound: (error: OlderCopyError) => void;
 };
 
