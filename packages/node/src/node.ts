@@ -245,7 +245,9 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     log,
     voters: () => member?.view.voters ?? [],
     onAdmitted: () => {
-      if (transport !== null) dropped.report(transport);
+      if (transport === null) return;
+      dropped.report(transport);
+      member?.onAdmitted(transport.status().flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
     },
     onRefused: (error) => fail(error),
   });

@@ -55,6 +55,8 @@ export const raftRunnable: Runnable<Raft> = {
     };
   },
 
+  firstWait: "election",
+
   // A follower refuses entries that arrive before earlier ones, and they have to be sent again.
   isInOrder: (message) =>
     message.type === "installSnapshot" || (message.type === "appendEntries" && message.entries.length > 0),

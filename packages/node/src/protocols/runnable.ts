@@ -57,6 +57,11 @@ export type Runnable<S extends Signature> = {
   readonly protocol: TotalOrderProtocol<S>;
   config(setup: ProtocolSetup): S["config"];
   timers(setup: ProtocolSetup): TimerLengths<S["timer"]>;
+  /**
+   * The timer with which a member waits for a leader after its start, before it asks the others for an election. Missing if the
+   * protocol does not wait.
+   */
+  readonly firstWait?: S["timer"];
   readonly layout: Layout<S["durable"]>;
   /** True if every member can give commands to the protocol. Otherwise only the leader can, and gets them from the others. */
   readonly acceptsAnywhere?: true;

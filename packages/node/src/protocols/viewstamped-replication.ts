@@ -75,6 +75,8 @@ export const viewstampedReplicationRunnable: Runnable<ViewstampedReplication> = 
     };
   },
 
+  firstWait: "silence",
+
   // Operations that overtake others have to be sent again, and what is committed can't be delivered before it arrives. Heartbeats
   // arrive as soon as possible.
   isInOrder(message) {

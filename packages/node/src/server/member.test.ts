@@ -47,6 +47,7 @@ function follower(
     failover: () => false,
     hasFixedMembers: change.hasFixedMembers ?? false,
     hasNoLearners: false,
+    onReached: () => undefined,
     reportLoss: () => undefined,
     changeMembership: () => false,
     keepsAcknowledged: true,

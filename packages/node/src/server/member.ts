@@ -279,7 +279,13 @@ export class Member implements Backend {
   /** Called for each new connection to another member. A member that is not admitted yet needs its list. */
   onConnected(to: NodeId, isAdmitted: boolean): void {
     this.#membership.addresses.tell(to);
-    if (!isAdmitted) this.#membership.addresses.ask(to);
+    if (isAdmitted) this.#replication.onReached(to);
+    else this.#membership.addresses.ask(to);
+  }
+
+  /** Called when this member begins to take part, with the members to which it is connected. */
+  onAdmitted(connected: readonly NodeId[]): void {
+    for (const peer of connected) this.#replication.onReached(peer);
   }
 
   /** Accepts a message of the protocol. */

@@ -277,6 +277,15 @@ test("a retiring leader transfers leadership to the member with the longest log,
   expect(rig.done).toEqual([]);
 });
 
+test("a retiring leader passes over a member that has just gone, and does not wait if all have", async () => {
+  const rig = Object.assign(new Rig(founders).list(...founders), { connected: [B] });
+  void rig.membership.retire();
+  expect(await rig.turn()).toContain(`transfer to ${B}`);
+  rig.connected = [];
+  await rig.membership.retire();
+  expect(rig.done).toEqual([]);
+});
+
 describe("a leader whose followers count as silent, since it has just checked its quorum", () => {
   test("hands over to one that is connected", async () => {
     const rig = Object.assign(new Rig(founders).list(...founders), { areActive: false, connected: [B] });

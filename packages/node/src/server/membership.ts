@@ -129,10 +129,11 @@ export class Membership {
   async retire(): Promise<void> {
     const replication = this.#options.replication();
     if (replication.view.leader !== this.#self) return;
-    const all = this.#otherVoters();
-    const active = all.filter(({ isActive }) => isActive);
+    // One that has just gone still counts as active.
+    const connected = this.#otherVoters().filter(({ node }) => this.#isConnected(node));
+    const active = connected.filter(({ isActive }) => isActive);
     // See `SECOND_LOOK`.
-    const voters = active.length > 0 ? active : all.filter(({ node }) => this.#isConnected(node));
+    const voters = active.length > 0 ? active : connected;
     const next = longestLog(voters.filter(({ node }) => !this.#isRemoved(node))) ?? longestLog(voters);
     if (next === null || !replication.transferLeadership(next.node)) return;
     try {

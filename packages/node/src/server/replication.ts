@@ -36,6 +36,7 @@ import { Applier } from "./applier.ts";
 import type { ReplicaOutput } from "./applier.ts";
 import { addressed, commandIn } from "./command-origin.ts";
 import type { AddressedMachine } from "./command-origin.ts";
+import { FirstElection } from "./first-election.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
@@ -78,6 +79,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #sweeper = new Sweeper();
   readonly #committedMembers = new CommittedMembers();
   readonly #shell: Shell<TotalOrderView<S>>;
+  readonly #firstElection: FirstElection;
   /** Requests of operators and of this node itself, for the next turn. */
   #requests: RequestOf<S>[] = [];
   readonly #logged: { readonly end: number; readonly addresses: ReadonlyMap<MemberId, readonly string[]> };
@@ -198,6 +200,14 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       observer: options.observer,
     });
     this.#view = runnable.view(this.#config, stateOf(this.#shell.state));
+    this.#firstElection = new FirstElection({
+      term: this.#view.term,
+      heartbeatMs: setup.heartbeatMs,
+      random: options.random,
+      shorten: (ms) => {
+        if (setup.asksBeforeElection && runnable.firstWait !== undefined) this.#shell.shorten(runnable.firstWait, ms);
+      },
+    });
     this.#told = this.store;
     this.#hasMembers = membersOf(this.store).length > 0;
     this.#logged = { end: this.#view.lastIndex, addresses: this.#addressesIn(durable) };
@@ -299,6 +309,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   changeMembership(voters: readonly NodeId[], learners: readonly NodeId[]): boolean {
     return this.#request(this.#options.runnable.changeMembership?.(voters, learners));
+  }
+
+  onReached(peer: NodeId): void {
+    this.#firstElection.onReached(peer);
   }
 
   reportLoss(to: NodeId): void {
@@ -510,6 +524,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#proposals.forgetForwarded();
       if (this.#view.leader !== null) this.#shell.wake();
     }
+    this.#firstElection.onTurn(this.#view);
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
     else this.#onSlice();

@@ -114,6 +114,12 @@ export class Shell<S extends Signature> {
     this.wake();
   }
 
+  /** Lets a running timer fire after `ms` at the latest. If the protocol sets it again, it has its usual length. */
+  shorten(timer: S["timer"], ms: number): void {
+    this.#timers.shorten(timer, this.#options.clock.now() + ms);
+    this.#setAlarm();
+  }
+
   /** Starts a turn soon, after everything that has already arrived. */
   wake(): void {
     if (this.#isStopped || this.#immediate !== null) return;

@@ -77,6 +77,12 @@ export class Timers<T extends string> {
     for (const timer of this.#due.keys()) if (this.#lengths[timer].waits) this.#due.set(timer, now);
   }
 
+  /** Lets a running timer end at `at`, unless it ends before. */
+  shorten(timer: T, at: number): void {
+    const due = this.#due.get(timer);
+    if (due !== undefined && at < due) this.#due.set(timer, at);
+  }
+
   /** When the next timer is due, or null if none runs. */
   next(): number | null {
     let first: number | null = null;

@@ -65,6 +65,7 @@ export const IDLE: Pick<ReplicationOptions<Raft>, Idle> & { readonly observer: n
 /** What is left out is that of a new member with a disk that does nothing. */
 type Given = {
   readonly clock: FakeClock;
+  readonly setup?: ProtocolSetup;
   readonly durable?: Raft["durable"];
   readonly committed?: number;
   readonly commandsMax: number;
@@ -79,6 +80,7 @@ type Given = {
 
 export function open({
   clock,
+  setup: chosen = setup,
   durable = initial,
   committed = 0,
   commandsMax,
@@ -94,7 +96,7 @@ export function open({
     ...IDLE,
     runnable: raftRunnable,
     protocol: raftRunnable.protocol,
-    setup,
+    setup: chosen,
     origin: "o",
     durable,
     write,
