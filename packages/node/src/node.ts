@@ -4,7 +4,6 @@ import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Plain, Signature } from "@quorate/core";
 import { DroppedMessages } from "./admission/dropped.ts";
-import { replacing } from "./admission/error.ts";
 import { withHistory } from "./admission/late-founder.ts";
 import { hintOnUnknown, openAdmission, openHeard } from "./admission/open.ts";
 import {
@@ -28,6 +27,7 @@ import { ENCODED_PAGES, openMember } from "./open-member.ts";
 import type { MemberParts } from "./open-member.ts";
 import { loadProtocol, protocolNames } from "./protocols/load.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
+import { replacing } from "./replacing.ts";
 import { watchAllTls } from "./security/renewal.ts";
 import type { Renewal } from "./security/renewal.ts";
 import { loadTls } from "./security/tls.ts";

@@ -1,14 +1,6 @@
+import { replacing } from "../replacing.ts";
 import type { MemberId } from "../store/types.ts";
 import type { Mismatch } from "./introduction.ts";
-
-/** How to replace a member that has lost its data, as the end of a sentence. */
-export function replacing(who: string, isFixed = false): string {
-  return isFixed
-    ? "save a snapshot of another member (snapshot save), and restore all members from it (snapshot restore), since this " +
-        "protocol can't replace one"
-    : `remove ${who} (member remove), add it again (member add), and start it with an empty directory and ` +
-        "--initial-cluster-state existing";
-}
 
 /** A member can't take part in its cluster with its data directory. */
 export class AdmissionError extends Error {

@@ -3,12 +3,12 @@
 import type { Plain } from "@quorate/core";
 import type { NodeOptions } from "../config/options.ts";
 import { placeOf } from "../config/urls.ts";
-import { hasFixedMembers } from "../protocols/load.ts";
+import { hasFixedMembers, replacing } from "../replacing.ts";
 import { IdentityError } from "../server/identity.ts";
 import type { PeerLog } from "../peers/index.ts";
 import type { Identity } from "../server/identity.ts";
 import type { Member, MemberId } from "../store/types.ts";
-import { AdmissionError, replacing } from "./error.ts";
+import { AdmissionError } from "./error.ts";
 import { isRestored, newRecord, readRecord, writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { introductionOf, questionOf, readReception } from "./introduction.ts";

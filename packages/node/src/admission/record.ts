@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as z from "zod";
+import { REPLACING_ANY } from "../replacing.ts";
 import { IdentityError } from "../server/identity.ts";
 import { writeWhole } from "../server/whole-file.ts";
 import type { MemberId } from "../store/types.ts";
@@ -72,9 +73,7 @@ export function readJson<T>(path: string, form: z.ZodType<T>): T | null {
   } catch (error) {
     if (error instanceof Error && "code" in error && error.code === "ENOENT") return null;
     const reason = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
-    throw new IdentityError(
-      `${path} can't be used (${reason}). Remove the member, and add it again with an empty data directory.`,
-    );
+    throw new IdentityError(`${path} can't be used (${reason}). To go on, ${REPLACING_ANY}.`);
   }
 }
 

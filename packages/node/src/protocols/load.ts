@@ -19,11 +19,6 @@ const LOADERS: ReadonlyMap<string, () => Promise<AnyRunnable>> = new Map([
 /** The values of `--protocol`, the default first. */
 export const protocolNames: readonly string[] = [...LOADERS.keys()];
 
-/** Whether the members of a cluster never change, for messages that come without the protocol at hand. */
-export function hasFixedMembers(name: string): boolean {
-  return name === "fixed-leader" || name === "paxos-rounds";
-}
-
 /** Null if there is no such protocol. */
 export async function loadProtocol(name: string): Promise<AnyRunnable | null> {
   return (await LOADERS.get(name)?.()) ?? null;

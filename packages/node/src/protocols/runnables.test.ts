@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { abilitiesOf, protocolNames, protocols } from "./index.ts";
-import { hasFixedMembers, loadProtocol } from "./load.ts";
+import { hasFixedMembers } from "../replacing.ts";
+import { loadProtocol } from "./load.ts";
 import { testRunnable } from "./testing/runnable-suite.ts";
 
 for (const protocol of protocols.values()) protocol(testRunnable);

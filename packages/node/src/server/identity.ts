@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { errorText } from "@quorate/core/words";
 import * as z from "zod";
 import { clusterIdOf } from "../config/ids.ts";
+import { REPLACING_ANY } from "../replacing.ts";
 import { memberSchema } from "../store/commands.ts";
 import type { Member, MemberId } from "../store/types.ts";
 import { writeWhole } from "./whole-file.ts";
@@ -52,7 +53,7 @@ export class IdentityError extends Error {
 export const IDENTITY_FILE = "member.json";
 
 /** An older copy of the directory would not do: it lacks what this member has promised and acknowledged since. */
-const REPLACE = "Remove the member, and add it again with an empty data directory.";
+const REPLACE = `To go on, ${REPLACING_ANY}.`;
 
 /** The identity in `directory`, or null if there is none yet. */
 export function readIdentity(directory: string): Identity | null {

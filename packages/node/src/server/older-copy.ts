@@ -6,7 +6,7 @@
  */
 
 import type { NodeId } from "@quorate/core";
-import { replacing } from "../admission/error.ts";
+import { replacing } from "../replacing.ts";
 import { PeerError } from "../peers/index.ts";
 import type { Peers } from "../peers/index.ts";
 import type { ProtocolView } from "../protocols/index.ts";

@@ -3,6 +3,7 @@
 import { log } from "@quorate/core";
 import type { Log, Plain } from "@quorate/core";
 import * as z from "zod";
+import { REPLACING_ANY } from "../replacing.ts";
 import type { Span } from "./difference.ts";
 import { corrupt, StorageError } from "./error.ts";
 import { readRecords } from "./file-check.ts";
@@ -232,7 +233,7 @@ function take(directory: string, records: Records, name: RecordName, value: Plai
 /** The marker has the lowest key, so other records of an unknown version are never read. */
 function demandVersion(directory: string, found: number): void {
   if ([WITHOUT_JOURNALS, WITHOUT_PAGES, WITHOUT_SHARED_CHUNKS, STORE_VERSION].includes(found)) return;
-  const mend = "Run the version of quorate that wrote it, or give this member an empty directory and add it again.";
+  const mend = `Run the version of quorate that wrote it; or ${REPLACING_ANY}.`;
   const message = `${directory} has the layout version ${found}, but this version reads ${WITHOUT_JOURNALS} to ${STORE_VERSION}. ${mend}`;
   throw new StorageError("otherVersion", message);
 }

@@ -1,4 +1,5 @@
 import { errorText } from "@quorate/core/words";
+import { REPLACING_ANY } from "../replacing.ts";
 import { hasRoom } from "./room.ts";
 
 /**
@@ -26,8 +27,8 @@ export class StorageError extends Error {
 
 /** The remedy for a corrupt directory: its correct content can't be guessed. */
 const REPLACE_MEMBER =
-  "Nothing was changed. Keep a copy of the directory, check the disk, then remove this member from the cluster and add it " +
-  "again with an empty directory; or restore the directory from the copy, if the node has not run since that copy.";
+  "Nothing was changed. Keep a copy of the directory, and check the disk. Then put a backup of the directory in its place, if the " +
+  `member has not run since that backup; or ${REPLACING_ANY}.`;
 
 export function corrupt(directory: string, what: string, options?: { readonly cause?: unknown }): StorageError {
   return new StorageError("corrupt", `The data in ${directory} is corrupt: ${what}. ${REPLACE_MEMBER}`, options);

@@ -1,6 +1,7 @@
 /** A directory with a node's durable state. */
 
 import type { Plain } from "@quorate/core";
+import { REPLACING_ANY } from "../replacing.ts";
 import { readContents, STORE_VERSION } from "./contents.ts";
 import type { Contents, Marker } from "./contents.ts";
 import { DATABASE_FILES, openDatabase, sizeOf } from "./database.ts";
@@ -231,9 +232,7 @@ function closeToOthers(directory: string): void {
 function checkMarker<D>(directory: string, found: Marker, { layout, identity }: StorageOptions<D>): void {
   if (found.format !== layout.format && !layout.earlierFormats.includes(found.format)) {
     const formats = [layout.format, ...layout.earlierFormats].join(" and ");
-    const mend =
-      "Start the version of quorate, and the protocol, that wrote it; or remove this member from its cluster, and add it " +
-      "again with an empty directory.";
+    const mend = `Start the version of quorate, and the protocol, that wrote it; or ${REPLACING_ANY}.`;
     const message = `${directory} was written in the format ${found.format}, but this version reads ${formats}. ${mend}`;
     throw new StorageError("otherFormat", message);
   }
