@@ -245,9 +245,8 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     log,
     voters: () => member?.view.voters ?? [],
     onAdmitted: () => {
-      if (transport === null) return;
-      dropped.report(transport);
-      member?.onAdmitted(transport.status().flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
+      if (transport !== null) dropped.report(transport);
+      member?.onAdmitted();
     },
     onRefused: (error) => fail(error),
   });

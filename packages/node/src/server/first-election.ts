@@ -1,47 +1,51 @@
 /**
  * The first election after a start. If all members start, a whole election timeout would pass in which each waits for a leader that
- * does not exist. So a member that has just reached another one waits only for a few heartbeats.
+ * does not exist. So a member that has reached all other voters asks them for their leader, and ends its wait early if none has one.
  *
- * This is only for members that ask the others before an election: then a working leader stays.
+ * All have to answer. A majority could have just started, while their leader works and has not reached them yet.
  */
 
 import type { NodeId } from "@quorate/core";
-import type { ProtocolView } from "../protocols/index.ts";
-
-/** In heartbeats. A leader has had two chances to be heard, and members rarely begin at the same time. */
-const WAIT = { min: 2, max: 4 };
-
-type Standing = Pick<ProtocolView, "leader" | "term">;
+import type { Peers } from "../peers/index.ts";
+import type { Question } from "./member-words.ts";
+import type { Replication } from "./replication-types.ts";
 
 export type FirstElectionOptions = {
-  /** The term at the start. */
-  readonly term: number;
-  readonly heartbeatMs: number;
-  readonly random: () => number;
-  /** Lets the wait for a leader end after `ms` at the latest. */
-  readonly shorten: (ms: number) => void;
+  readonly self: NodeId;
+  readonly peers: Pick<Peers, "ask" | "status">;
+  readonly replication: Pick<Replication, "view" | "shortenFirstWait">;
+  readonly timeoutMs: number;
 };
 
 export class FirstElection {
   readonly #options: FirstElectionOptions;
-  /** Each counts once, so that a connection that often breaks does not cut every attempt short. */
-  readonly #reached = new Set<NodeId>();
-  #isOver = false;
+  /** The term at the start. In a later one an election is under way, and needs its whole time. */
+  readonly #term: number;
+  #isShortened = false;
 
   constructor(options: FirstElectionOptions) {
     this.#options = options;
+    this.#term = options.replication.view.term;
   }
 
-  /** In a new term an election is under way, and needs its whole time. */
-  onTurn({ leader, term }: Standing): void {
-    if (leader !== null || term !== this.#options.term) this.#isOver = true;
+  /** Called when this member is admitted, and after that for each new connection. Never rejects. */
+  async consider(): Promise<void> {
+    const { self, peers, replication, timeoutMs } = this.#options;
+    const { voters } = replication.view;
+    if (!this.#isWaiting() || !voters.includes(self)) return;
+    const others = voters.filter((voter) => voter !== self);
+    const connected = new Set(peers.status().flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
+    if (!others.every((voter) => connected.has(voter))) return;
+    const question: Question = { type: "leader" };
+    const answers = await Promise.allSettled(others.map((voter) => peers.ask(voter, question, timeoutMs)));
+    const isLeaderless = answers.every((answer) => answer.status === "fulfilled" && answer.value === null);
+    if (!isLeaderless || !this.#isWaiting()) return;
+    this.#isShortened = true;
+    replication.shortenFirstWait();
   }
 
-  /** From now on, messages of the protocol can reach `peer`. */
-  onReached(peer: NodeId): void {
-    if (this.#isOver || this.#reached.has(peer)) return;
-    this.#reached.add(peer);
-    const { heartbeatMs, random, shorten } = this.#options;
-    shorten(heartbeatMs * (WAIT.min + random() * (WAIT.max - WAIT.min)));
+  #isWaiting(): boolean {
+    const { leader, term } = this.#options.replication.view;
+    return !this.#isShortened && leader === null && term === this.#term;
   }
 }

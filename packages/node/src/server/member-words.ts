@@ -28,6 +28,8 @@ export type Question =
   | { readonly type: "addresses"; readonly peerUrls: readonly string[] }
   /** Tells a member that messages from it were dropped. Earlier versions don't know it. */
   | { readonly type: "dropped" }
+  /** Asks for the member's leader, or null. Earlier versions don't know it. */
+  | { readonly type: "leader" }
   /** Asks for the cluster's identity. A joining member asks this, since it only knows addresses. */
   | { readonly type: "cluster" };
 
@@ -45,6 +47,7 @@ const question: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("acknowledged") }),
   z.strictObject({ type: z.literal("addresses"), peerUrls: z.array(z.string()) }),
   z.strictObject({ type: z.literal("dropped") }),
+  z.strictObject({ type: z.literal("leader") }),
   z.strictObject({ type: z.literal("cluster") }),
 ]);
 

@@ -47,7 +47,7 @@ function follower(
     failover: () => false,
     hasFixedMembers: change.hasFixedMembers ?? false,
     hasNoLearners: false,
-    onReached: () => undefined,
+    shortenFirstWait: () => undefined,
     reportLoss: () => undefined,
     changeMembership: () => false,
     keepsAcknowledged: true,

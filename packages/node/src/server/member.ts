@@ -33,6 +33,7 @@ import type { Backend, LeaseLife, MembershipResult, MemberStatus } from "./backe
 import { AutoCompactor } from "./auto-compactor.ts";
 import { ChangeJudge } from "./change-judge.ts";
 import { failover } from "./failover.ts";
+import { FirstElection } from "./first-election.ts";
 import { forwardTo } from "./forwarding.ts";
 import { memoryShares } from "../memory.ts";
 import { demandFitting, mayBeUnbearable } from "./command-limits.ts";
@@ -65,6 +66,7 @@ export class Member implements Backend {
   readonly #catchingUp = new PendingBytes(memoryShares().catchUpBytes);
   readonly #changes: ChangeJudge;
   readonly #olderCopy: OlderCopyCheck;
+  readonly #firstElection: FirstElection;
   readonly #appliedListeners = new Set<(store: StoreState) => void>();
   readonly #leaderListeners = new Set<(leader: MemberId | null) => void>();
   #leadership: { readonly leader: NodeId | null; readonly term: number } = { leader: null, term: 0 };
@@ -142,6 +144,12 @@ export class Member implements Backend {
     });
     this.#replication = options.replicate(this.#listener(), (leader, commands) => {
       return forwardTo(options.peers, leader, commands, options.requestTimeoutMs);
+    });
+    this.#firstElection = new FirstElection({
+      self: this.#self,
+      peers: options.peers,
+      replication: this.#replication,
+      timeoutMs: options.electionMs,
     });
     this.#membership.onTurn(this.#replication.view);
     this.#replication.begin();
@@ -279,13 +287,13 @@ export class Member implements Backend {
   /** Called for each new connection to another member. A member that is not admitted yet needs its list. */
   onConnected(to: NodeId, isAdmitted: boolean): void {
     this.#membership.addresses.tell(to);
-    if (isAdmitted) this.#replication.onReached(to);
+    if (isAdmitted) void this.#firstElection.consider();
     else this.#membership.addresses.ask(to);
   }
 
-  /** Called when this member begins to take part, with the members to which it is connected. */
-  onAdmitted(connected: readonly NodeId[]): void {
-    for (const peer of connected) this.#replication.onReached(peer);
+  /** Called when this member begins to take part. */
+  onAdmitted(): void {
+    void this.#firstElection.consider();
   }
 
   /** Accepts a message of the protocol. */
@@ -334,6 +342,8 @@ export class Member implements Backend {
       case "dropped":
         this.onLoss(from);
         return null;
+      case "leader":
+        return this.view.leader;
       case "acknowledged":
         return this.#replication.acknowledgedBy(from);
     }

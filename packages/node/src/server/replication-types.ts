@@ -65,8 +65,8 @@ export type Replication = {
   readonly hasFixedMembers: boolean;
   readonly hasNoLearners: boolean;
   changeMembership(voters: readonly NodeId[], learners: readonly NodeId[]): boolean;
-  /** From now on, messages of the protocol can reach that member. */
-  onReached(peer: NodeId): void;
+  /** Lets the wait for a leader end within a few heartbeats, if the member then asks the others before an election. */
+  shortenFirstWait(): void;
   /** Messages to that member may have been lost. */
   reportLoss(to: NodeId): void;
   followers(): readonly Follower[] | null;

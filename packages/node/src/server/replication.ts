@@ -36,7 +36,6 @@ import { Applier } from "./applier.ts";
 import type { ReplicaOutput } from "./applier.ts";
 import { addressed, commandIn } from "./command-origin.ts";
 import type { AddressedMachine } from "./command-origin.ts";
-import { FirstElection } from "./first-election.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
@@ -79,7 +78,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #sweeper = new Sweeper();
   readonly #committedMembers = new CommittedMembers();
   readonly #shell: Shell<TotalOrderView<S>>;
-  readonly #firstElection: FirstElection;
   /** Requests of operators and of this node itself, for the next turn. */
   #requests: RequestOf<S>[] = [];
   readonly #logged: { readonly end: number; readonly addresses: ReadonlyMap<MemberId, readonly string[]> };
@@ -200,14 +198,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       observer: options.observer,
     });
     this.#view = runnable.view(this.#config, stateOf(this.#shell.state));
-    this.#firstElection = new FirstElection({
-      term: this.#view.term,
-      heartbeatMs: setup.heartbeatMs,
-      random: options.random,
-      shorten: (ms) => {
-        if (setup.asksBeforeElection && runnable.firstWait !== undefined) this.#shell.shorten(runnable.firstWait, ms);
-      },
-    });
     this.#told = this.store;
     this.#hasMembers = membersOf(this.store).length > 0;
     this.#logged = { end: this.#view.lastIndex, addresses: this.#addressesIn(durable) };
@@ -311,8 +301,11 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     return this.#request(this.#options.runnable.changeMembership?.(voters, learners));
   }
 
-  onReached(peer: NodeId): void {
-    this.#firstElection.onReached(peer);
+  shortenFirstWait(): void {
+    const { runnable, setup, random } = this.#options;
+    if (runnable.firstWait === undefined || !setup.asksBeforeElection) return;
+    // From one to three heartbeats, so that members rarely begin at the same time.
+    this.#shell.shorten(runnable.firstWait, setup.heartbeatMs * (1 + 2 * random()));
   }
 
   reportLoss(to: NodeId): void {
@@ -524,7 +517,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#proposals.forgetForwarded();
       if (this.#view.leader !== null) this.#shell.wake();
     }
-    this.#firstElection.onTurn(this.#view);
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
     else this.#onSlice();

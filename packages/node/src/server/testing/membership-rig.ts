@@ -66,7 +66,7 @@ export class Rig {
       failover: () => false,
       hasFixedMembers: false,
       hasNoLearners: false,
-      onReached: () => undefined,
+      shortenFirstWait: () => undefined,
       reportLoss: () => undefined,
       changeMembership: (next, learners) => rig().note(`change to ${next.join(" ")} and ${learners.join(" ")}`),
       keepsAcknowledged: true,
