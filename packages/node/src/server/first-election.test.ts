@@ -30,7 +30,7 @@ describe("a member of three, with heartbeats of 100 ms and an election timeout o
       status: () => [b, c].map((peer) => ({ peer, isConnected: leaders.has(peer) })),
       ask: (peer: NodeId) => (leaders.get(peer) ?? none)(),
     } as unknown as Peers;
-    const first = new FirstElection({ self, peers, replication: store, timeoutMs: 1_000 });
+    const first = new FirstElection({ self, peers, replication: store, clock, timeoutMs: 1_000 });
     store.begin();
     const connect = (peer: NodeId, leader = none) => {
       leaders.set(peer, leader);
@@ -55,6 +55,14 @@ describe("a member of three, with heartbeats of 100 ms and an election timeout o
     await connect(c);
     await until(1_400);
     expect(asked).toEqual([400, 1_400]);
+  });
+
+  test("waits for two round trips on a slow line", async () => {
+    const { asked, connect, until } = started();
+    await connect(b);
+    await connect(c, () => until(200).then(none));
+    await until(1_000);
+    expect(asked).toEqual([600]);
   });
 
   test.each([

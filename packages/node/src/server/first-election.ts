@@ -7,6 +7,7 @@
 
 import type { NodeId } from "@quorate/core";
 import type { Peers } from "../peers/index.ts";
+import type { Clock } from "../shell/clock.ts";
 import type { Question } from "./member-words.ts";
 import type { Replication } from "./replication-types.ts";
 
@@ -14,6 +15,7 @@ export type FirstElectionOptions = {
   readonly self: NodeId;
   readonly peers: Pick<Peers, "ask" | "status">;
   readonly replication: Pick<Replication, "view" | "shortenFirstWait">;
+  readonly clock: Clock;
   readonly timeoutMs: number;
 };
 
@@ -30,18 +32,19 @@ export class FirstElection {
 
   /** Called when this member is admitted, and after that for each new connection. Never rejects. */
   async consider(): Promise<void> {
-    const { self, peers, replication, timeoutMs } = this.#options;
+    const { self, peers, replication, clock, timeoutMs } = this.#options;
     const { voters } = replication.view;
     if (!this.#isWaiting() || !voters.includes(self)) return;
     const others = voters.filter((voter) => voter !== self);
     const connected = new Set(peers.status().flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
     if (!others.every((voter) => connected.has(voter))) return;
     const question: Question = { type: "leader" };
+    const askedAt = clock.now();
     const answers = await Promise.allSettled(others.map((voter) => peers.ask(voter, question, timeoutMs)));
     const isLeaderless = answers.every((answer) => answer.status === "fulfilled" && answer.value === null);
     if (!isLeaderless || !this.#isWaiting()) return;
     this.#isShortened = true;
-    replication.shortenFirstWait();
+    replication.shortenFirstWait(clock.now() - askedAt);
   }
 
   #isWaiting(): boolean {

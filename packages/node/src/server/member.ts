@@ -149,6 +149,7 @@ export class Member implements Backend {
       self: this.#self,
       peers: options.peers,
       replication: this.#replication,
+      clock: options.clock,
       timeoutMs: options.electionMs,
     });
     this.#membership.onTurn(this.#replication.view);

@@ -65,8 +65,11 @@ export type Replication = {
   readonly hasFixedMembers: boolean;
   readonly hasNoLearners: boolean;
   changeMembership(voters: readonly NodeId[], learners: readonly NodeId[]): boolean;
-  /** Lets the wait for a leader end within a few heartbeats, if the member then asks the others before an election. */
-  shortenFirstWait(): void;
+  /**
+   * Lets the wait for a leader end within a few heartbeats, or round trips if these are long. Only a member that asks the others
+   * before an election does so.
+   */
+  shortenFirstWait(roundTripMs: number): void;
   /** Messages to that member may have been lost. */
   reportLoss(to: NodeId): void;
   followers(): readonly Follower[] | null;

@@ -301,11 +301,12 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     return this.#request(this.#options.runnable.changeMembership?.(voters, learners));
   }
 
-  shortenFirstWait(): void {
+  shortenFirstWait(roundTripMs: number): void {
     const { runnable, setup, random } = this.#options;
     if (runnable.firstWait === undefined || !setup.asksBeforeElection) return;
-    // From one to three heartbeats, so that members rarely begin at the same time.
-    this.#shell.shorten(runnable.firstWait, setup.heartbeatMs * (1 + 2 * random()));
+    // An election takes two round trips, and votes may be split if another member begins in that time.
+    const leastMs = Math.max(setup.heartbeatMs, 2 * roundTripMs);
+    this.#shell.shorten(runnable.firstWait, leastMs * (1 + 2 * random()));
   }
 
   reportLoss(to: NodeId): void {
