@@ -109,7 +109,7 @@ test("a turn without changes reads the list only once, and changes are still not
 
 describe("a member that is removed", () => {
   test("stops when the protocol has agreed, and not while it leads", async () => {
-    const rig = new Rig(founders).list(...founders);
+    const rig = Object.assign(new Rig(founders).list(...founders), { movesLeadership: false });
     await rig.turn();
     rig.apply({ type: "memberRemove", id: A });
     expect(await rig.turn()).toContain(`change to ${B} ${C} and `);
@@ -302,6 +302,34 @@ describe("a leader whose followers count as silent, since it has just checked it
       return rig.done.length;
     };
     expect([0, ELECTION_MS / 10, ELECTION_MS / 10].map(changesAfter)).toEqual([0, 0, 1]);
+  });
+});
+
+describe("a removed leader", () => {
+  const removed = (given: Partial<Rig> = {}): Rig => {
+    const rig = Object.assign(new Rig(founders).list(...founders), given);
+    rig.apply({ type: "memberRemove", id: A });
+    return rig;
+  };
+  const steps = async (rig: Rig) => (await rig.turn()).filter((done) => /^(transfer|change)/.test(done));
+
+  test("hands over first, and changes the configuration itself only if that has failed", async () => {
+    const rig = removed();
+    expect(await steps(rig)).toEqual([`transfer to ${C}`]);
+    rig.clock.advance(ELECTION_MS - 1);
+    expect(await steps(rig)).toEqual([]);
+    rig.clock.advance(1);
+    expect(await steps(rig)).toEqual([`change to ${B} ${C} and `]);
+  });
+
+  test("chooses a voter that is connected, and in the committed list", async () => {
+    expect(await steps(removed({ connected: [B] }))).toEqual([`transfer to ${B}`]);
+    expect(await steps(removed({ committed: [member(B)] }))).toEqual([`transfer to ${B}`]);
+  });
+
+  test("does not wait if it can't hand over", async () => {
+    expect(await steps(removed({ connected: [] }))).toEqual([`change to ${B} ${C} and `]);
+    expect(await steps(removed({ movesLeadership: false }))).toEqual([`change to ${B} ${C} and `]);
   });
 });
 

@@ -54,6 +54,8 @@ export class Membership {
   #atRest: readonly unknown[] | null = null;
   /** When the leader was lost. */
   #aloneSince: number | null = null;
+  /** Until when this removed leader waits for its successor. Null before its only attempt. */
+  #handOverEnd: number | null = null;
   /** Whether this member was removed and ends now. */
   #isLeaving = false;
 
@@ -129,11 +131,7 @@ export class Membership {
   async retire(): Promise<void> {
     const replication = this.#options.replication();
     if (replication.view.leader !== this.#self) return;
-    // One that has just gone still counts as active.
-    const connected = this.#otherVoters().filter(({ node }) => this.#isConnected(node));
-    const active = connected.filter(({ isActive }) => isActive);
-    // See `SECOND_LOOK`.
-    const voters = active.length > 0 ? active : connected;
+    const voters = this.#reachable(this.#otherVoters());
     const next = longestLog(voters.filter(({ node }) => !this.#isRemoved(node))) ?? longestLog(voters);
     if (next === null || !replication.transferLeadership(next.node)) return;
     try {
@@ -141,6 +139,15 @@ export class Membership {
     } catch (error) {
       this.#options.events.onSetback("Leadership was not handed over before stopping; the others will elect.", error);
     }
+  }
+
+  /** Those of `followers` that could take over now. */
+  #reachable(followers: readonly Follower[]): readonly Follower[] {
+    // One that has just gone still counts as active.
+    const connected = followers.filter(({ node }) => this.#isConnected(node));
+    const active = connected.filter(({ isActive }) => isActive);
+    // See `SECOND_LOOK`.
+    return active.length > 0 ? active : connected;
   }
 
   #otherVoters(): readonly Follower[] {
@@ -278,7 +285,7 @@ export class Membership {
       const members = this.#options.replication().committedMembers;
       if (members.length === 0 || this.#options.isUnmarked()) {
         if (identity.members.length > 0) this.#keepUp({ type: "membersInit", members: identity.members });
-      } else if (view.isSettled && !isInStep(view, members)) {
+      } else if (view.isSettled && !isInStep(view, members) && !this.#handsOverFirst(members)) {
         this.#follow(members);
       }
     }
@@ -287,6 +294,22 @@ export class Membership {
     if (own === undefined || clientUrls === null) return;
     if (own.name === name && own.clientUrls.join(" ") === clientUrls.join(" ")) return;
     this.#keepUp({ type: "memberPublish", id: this.#self, name, clientUrls });
+  }
+
+  /**
+   * A removed leader leaves the change of the configuration to a successor. If it made the change itself, the others could wait a
+   * whole election timeout for a leader, and commands on their way to it could be lost. It does so if the handover fails.
+   */
+  #handsOverFirst(members: readonly Member[]): boolean {
+    if (members.some(({ id }) => id === this.#self)) return false;
+    const { clock, electionMs, replication } = this.#options;
+    if (this.#handOverEnd === null) {
+      const { voters } = membershipOf(members);
+      const next = longestLog(this.#reachable(this.#otherVoters().filter(({ node }) => voters.includes(node))));
+      const isAsked = next !== null && replication().transferLeadership(next.node);
+      this.#handOverEnd = clock.now() + (isAsked ? electionMs : 0);
+    }
+    return clock.now() < this.#handOverEnd;
   }
 
   #follow(members: readonly Member[]): void {
