@@ -12,7 +12,7 @@ import type { Addressed } from "./command-origin.ts";
 import { forwardTo } from "./forwarding.ts";
 import { MemberError } from "./backend.ts";
 import { Proposals } from "./proposals.ts";
-import type { ForwardVerdict } from "./proposals.ts";
+import type { ForwardVerdict } from "./taken-lots.ts";
 
 type Verdict = ForwardVerdict | { readonly type: "unsent" };
 
@@ -72,7 +72,7 @@ class World {
         break;
       case "notice":
         this.believed[act.who] = this.leader;
-        this.#of(act.who).forgetForwarded();
+        this.#of(act.who).onLeaderChange();
         break;
       case "apply":
         for (let at = this.applied[act.who] ?? 0; at < this.order.length; at++) {
@@ -125,6 +125,7 @@ class World {
       pendingBytesMax: 1_000_000,
       lotBytes: 40,
       unansweredBytesMax: 60,
+      verdictMs: 50,
       retryMs: 10,
       forward: (_leader: NodeId, commands) =>
         new Promise((resolve, reject) => {

@@ -5,7 +5,7 @@ import { PeerError } from "../peers/index.ts";
 import type { Peers } from "../peers/index.ts";
 import { answers } from "./member-words.ts";
 import type { Question } from "./member-words.ts";
-import type { ForwardVerdict } from "./proposals.ts";
+import type { ForwardVerdict } from "./taken-lots.ts";
 import type { AddressedCommand } from "./replication-types.ts";
 
 /** The errors of questions that were not sent, so that repeating them is harmless: see `PeerErrorCode`. */

@@ -7,7 +7,7 @@ import type { Clock } from "../shell/clock.ts";
 import type { Member, MemberId, StoreCommand, ClientCommand } from "../store/types.ts";
 import type { Spans } from "../telemetry/spans.ts";
 import type { Identity } from "./identity.ts";
-import type { ForwardVerdict } from "./proposals.ts";
+import type { ForwardVerdict } from "./taken-lots.ts";
 import type { ReplicationListener } from "./replication-listener.ts";
 import type { AddressedCommand, Replication } from "./replication-types.ts";
 

@@ -5,7 +5,7 @@ import * as z from "zod";
 import { memberSchema } from "../store/commands.ts";
 import type { LeaseId, Member, MemberId } from "../store/types.ts";
 import type { LeaseLife, MemberFault } from "./backend.ts";
-import type { ForwardVerdict } from "./proposals.ts";
+import type { ForwardVerdict } from "./taken-lots.ts";
 
 const plain = z.custom<Plain>((value) => value !== undefined);
 const id = z.string().regex(/^[0-9a-f]{16}$/);

@@ -6,6 +6,7 @@ import type { Plain } from "@quorate/core";
 import { expect, test, vi } from "vitest";
 import { memoryShares } from "../memory.ts";
 import { PeerError } from "../peers/index.ts";
+import type { PeerStatus } from "../peers/index.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { storeMachine } from "../store/index.ts";
 import { del, put } from "../store/testing/requests.ts";
@@ -31,6 +32,7 @@ type Forward = Parameters<MemberOptions["replicate"]>[1];
 function follower(
   ask: () => Promise<Plain>,
   change: Partial<Pick<Replication, "propose" | "linearize" | "store" | "followers" | "hasFixedMembers">> &
+    Partial<Pick<Replication, "view" | "transferLeadership"> & Pick<MemberOptions["peers"], "status">> &
     Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure" | "clock">> &
     Partial<Pick<MemberOptions["events"], "onSetback">> = {},
 ): { readonly member: Member; readonly forward: Forward; readonly listener: ReplicationListener | null } {
@@ -43,7 +45,7 @@ function follower(
     linearize: change.linearize ?? (() => Promise.resolve()),
     takeForwarded: () => null,
     receive: () => true,
-    transferLeadership: () => false,
+    transferLeadership: change.transferLeadership ?? (() => false),
     failover: () => false,
     hasFixedMembers: change.hasFixedMembers ?? false,
     hasNoLearners: false,
@@ -60,7 +62,15 @@ function follower(
     swept: () => Promise.resolve(),
     stored: () => Promise.reject(new Error("Nothing is stored here.")),
     loggedAddresses: new Map(),
-    view: { leader, term: 1, commitIndex: 0, lastIndex: 0, voters: [leader], learners: [], isSettled: true },
+    view: change.view ?? {
+      leader,
+      term: 1,
+      commitIndex: 0,
+      lastIndex: 0,
+      voters: [leader],
+      learners: [],
+      isSettled: true,
+    },
     pending: 0,
     isHung: false,
     stop: () => undefined,
@@ -79,7 +89,7 @@ function follower(
     clientUrls: () => [],
     token: "token",
     version: "0.0.0",
-    peers: { ask, setPeer: () => undefined, removePeer: () => undefined, status: () => [] },
+    peers: { ask, setPeer: () => undefined, removePeer: () => undefined, status: change.status ?? (() => []) },
     replicate: (hears, way) => {
       listener = hears;
       forward = way;
@@ -112,6 +122,32 @@ function follower(
   });
   return { member, forward, listener };
 }
+
+test("a stopping member asks the others for their leader only if it has handed leadership over", async () => {
+  const self = nodeId("00000000000000a1");
+  const view = {
+    leader: self,
+    term: 1,
+    commitIndex: 0,
+    lastIndex: 0,
+    voters: [self, leader],
+    learners: [],
+    isSettled: true,
+  };
+  const ask = vi.fn(() => Promise.resolve(leader));
+  const { member } = follower(ask, {
+    view,
+    status: () => [{ peer: leader, isConnected: true } as PeerStatus],
+    followers: () => [{ node: leader, match: 0, isActive: true }],
+    transferLeadership: (to) => {
+      view.leader = to;
+      return true;
+    },
+  });
+  await member.retire();
+  await member.retire();
+  expect(ask.mock.calls).toEqual([[leader, { type: "leader" }, 25]]);
+});
 
 test("a program of the first release need not handle commands that can't be applied", () => {
   const { listener } = follower(() => Promise.reject(new Error("No member is asked.")));

@@ -34,6 +34,7 @@ import { AutoCompactor } from "./auto-compactor.ts";
 import { ChangeJudge } from "./change-judge.ts";
 import { failover } from "./failover.ts";
 import { FirstElection } from "./first-election.ts";
+import { untilOthersKnow } from "./former-leader.ts";
 import { forwardTo } from "./forwarding.ts";
 import { memoryShares } from "../memory.ts";
 import { demandFitting, mayBeUnbearable } from "./command-limits.ts";
@@ -352,7 +353,10 @@ export class Member implements Backend {
 
   /** If it leads, transfers leadership to the member with the longest log. Resolves when that has succeeded or failed. */
   async retire(): Promise<void> {
+    if (!this.#isLeader()) return;
     await this.#membership.retire();
+    const { peers, clock, electionMs } = this.#options;
+    if (!this.#isLeader()) await untilOthersKnow({ self: this.#self, peers, clock, timeoutMs: electionMs / 4 });
   }
 
   stop(): void {

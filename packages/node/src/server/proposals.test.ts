@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
 import type { Addressed } from "./command-origin.ts";
 import { Proposals } from "./proposals.ts";
-import type { ForwardVerdict } from "./proposals.ts";
+import type { ForwardVerdict } from "./taken-lots.ts";
 
 const leader = nodeId("leader");
 
@@ -36,6 +36,7 @@ class Rig {
       lotBytes,
       unansweredBytesMax: 6_000,
       retryMs: 10,
+      verdictMs: 100,
       forward: (to, commands) => {
         const verdict = withResolvers();
         this.forwarded.push({ to, commands, verdict });
@@ -292,15 +293,27 @@ test("another member's commands are answered when they are applied or refused, o
 });
 
 test("accepted commands of another member are dropped when leadership is lost, and their sender is told so", async () => {
-  const { proposals } = new Rig();
+  const { proposals, clock } = new Rig();
   const taken = proposals.takeForwarded([{ origin: "other/1", number: 1, command: "x" }]);
   expect(proposals.gather(true)).toHaveLength(1);
-  proposals.forgetForwarded();
-  await expect(taken).rejects.toMatchObject({ fault: "leaderChanged" });
+  proposals.onLeaderChange();
+  // It leads again.
   const again = proposals.takeForwarded([{ origin: "other/1", number: 2, command: "x" }]);
   proposals.gather(true);
+  clock.advance(100);
+  await expect(taken).rejects.toMatchObject({ fault: "leaderChanged" });
   proposals.stop();
   await expect(again).rejects.toMatchObject({ fault: "stopped" });
+});
+
+test("a refusal that comes just after the leader has changed reaches the sender, which can then repeat its commands", async () => {
+  const { proposals, clock } = new Rig();
+  const taken = proposals.takeForwarded([{ origin: "other/1", number: 1, command: "x" }]);
+  const commands = proposals.gather(true);
+  proposals.onLeaderChange();
+  clock.advance(99);
+  proposals.onRefused(commands, "transferring");
+  expect(await taken).toEqual({ type: "refused", reason: "transferring" });
 });
 
 test("an empty list of commands counts as applied", async () => {

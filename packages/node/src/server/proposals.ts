@@ -13,6 +13,8 @@ import type { Clock } from "../shell/clock.ts";
 import type { Addressed } from "./command-origin.ts";
 import { MemberError } from "./backend.ts";
 import { Deadlines } from "./deadlines.ts";
+import { TakenLots } from "./taken-lots.ts";
+import type { Forwarded, ForwardVerdict } from "./taken-lots.ts";
 
 type Pending<C extends Plain, R> = {
   readonly addressed: Addressed<C>;
@@ -22,17 +24,6 @@ type Pending<C extends Plain, R> = {
   /** Whether it was handed over and not refused since. */
   isHanded: boolean;
 };
-
-/** Commands from another member, and how to answer it. */
-type Forwarded<C extends Plain> = {
-  readonly commands: readonly Addressed<C>[];
-  readonly answer: (verdict: ForwardVerdict) => void;
-  /** Reports that the result is unknown. */
-  readonly forget: (error: MemberError) => void;
-};
-
-/** The leader's answer to commands from another member: they are in the order, or never will be. */
-export type ForwardVerdict = { readonly type: "applied" } | { readonly type: "refused"; readonly reason: string };
 
 export type ProposalsOptions<C extends Plain> = {
   /** Identifies this life of this member; no other life of any member has the same origin. */
@@ -48,6 +39,8 @@ export type ProposalsOptions<C extends Plain> = {
   readonly unansweredBytesMax: number;
   /** The time before refused commands are handed over again. */
   readonly retryMs: number;
+  /** See `TakenLots`. */
+  readonly verdictMs: number;
   /** Sends commands to the leader. Rejects if their result is unknown; "unsent" means that they were certainly not sent. */
   readonly forward: (
     leader: NodeId,
@@ -70,8 +63,7 @@ export class Proposals<C extends Plain, R> {
   readonly #deadlines: Deadlines;
   #queue: Pending<C, R>[] = [];
   #forwarded: Forwarded<C>[] = [];
-  /** The forwarded commands that the protocol has, by origin and number of each batch's last one. */
-  readonly #taken = new Map<string, InFlight<Forwarded<C>>>();
+  readonly #taken: TakenLots<C>;
   #pendingBytes = 0;
   /** The size of the commands that have timed out in the queue, and are still there. */
   #expiredBytes = 0;
@@ -83,6 +75,7 @@ export class Proposals<C extends Plain, R> {
 
   constructor(options: ProposalsOptions<C>) {
     this.#options = options;
+    this.#taken = new TakenLots(options.clock, options.verdictMs);
     this.#deadlines = new Deadlines(options.clock, options.timeoutMs, (number) => {
       this.#giveUp(number);
     });
@@ -143,35 +136,31 @@ export class Proposals<C extends Plain, R> {
   }
 
   /** A command has been applied here, whichever member proposed it. */
-  onApplied({ origin, number }: Addressed<C>, result: R): void {
-    this.#taken.get(origin)?.take(number)?.answer({ type: "applied" });
-    if (origin !== this.#options.origin) return;
-    const pending = this.#remove(number);
+  onApplied(command: Addressed<C>, result: R): void {
+    this.#taken.answer(command, { type: "applied" });
+    if (command.origin !== this.#options.origin) return;
+    const pending = this.#remove(command.number);
     pending?.resolve(result);
   }
 
   /** The protocol has refused a broadcast of `commands`. */
   onRefused(commands: readonly Addressed<C>[], reason: string): void {
-    const refused = commands.flatMap(({ origin, number }) => {
-      this.#taken.get(origin)?.take(number)?.answer({ type: "refused", reason });
-      const pending = origin === this.#options.origin ? this.#pending.get(number) : undefined;
+    const refused = commands.flatMap((command) => {
+      this.#taken.answer(command, { type: "refused", reason });
+      const pending = command.origin === this.#options.origin ? this.#pending.get(command.number) : undefined;
       return pending === undefined ? [] : [pending];
     });
     this.#handOverAgain(refused);
   }
 
-  /**
-   * Tells members that wait for this leader's answer that there will be none: an unanswered question would otherwise count for
-   * ever towards the limit of its connection. The commands may still be applied.
-   */
-  forgetForwarded(fault: "leaderChanged" | "stopped" = "leaderChanged"): void {
-    for (const lots of this.#taken.values()) for (const { forget } of lots.all()) forget(new MemberError(fault));
-    this.#taken.clear();
+  /** The leader or the term has changed. */
+  onLeaderChange(): void {
+    this.#taken.onLeaderChange();
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.forgetForwarded("stopped");
+    this.#taken.stop();
     this.#deadlines.stop();
     this.#endRetry();
     for (const { reject } of this.#pending.all()) reject(new MemberError("stopped"));
@@ -188,18 +177,9 @@ export class Proposals<C extends Plain, R> {
     const own = this.#takeOwnLot();
     const sizeOfLot = ({ commands }: Forwarded<C>): Size => ({ bytes: sizeOf(commands), count: commands.length });
     const forwarded = this.#forwarded.splice(0, fitting(this.#forwarded, sizeOfLot, lotBytes));
-    for (const lot of forwarded) {
-      const last = lot.commands.at(-1);
-      if (last !== undefined) this.#takenFrom(last.origin).set(last.number, lot);
-    }
+    for (const lot of forwarded) this.#taken.add(lot);
     if (this.#queue.length > 0 || this.#forwarded.length > 0) this.#options.wake();
     return [...own.map(({ addressed }) => addressed), ...forwarded.flatMap(({ commands }) => commands)];
-  }
-
-  #takenFrom(origin: string): InFlight<Forwarded<C>> {
-    const known = this.#taken.get(origin) ?? new InFlight<Forwarded<C>>();
-    this.#taken.set(origin, known);
-    return known;
   }
 
   /** Commands that timed out while they waited are not handed over any more. */

@@ -11,7 +11,7 @@ import type { Spans } from "../telemetry/spans.ts";
 import type { Addressed } from "./command-origin.ts";
 import type { CompactionLimits } from "./compaction.ts";
 import type { Acknowledged } from "./member-words.ts";
-import type { ForwardVerdict } from "./proposals.ts";
+import type { ForwardVerdict } from "./taken-lots.ts";
 import type { ReplicationListener } from "./replication-listener.ts";
 
 export type AddressedCommand = Addressed<ClientCommand>;

@@ -50,7 +50,7 @@ import { withSlowApplyWarning } from "./slow-applies.ts";
 import { withApplyFailures } from "./apply-failures.ts";
 import type { Acknowledged } from "./member-words.ts";
 import { Proposals } from "./proposals.ts";
-import type { ForwardVerdict } from "./proposals.ts";
+import type { ForwardVerdict } from "./taken-lots.ts";
 
 type AddressedStore = AddressedMachine<Once>;
 
@@ -102,6 +102,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       pendingBytesMax: memoryShares().pendingBytes,
       lotBytes: LOT_BYTES,
       unansweredBytesMax: UNANSWERED_BYTES,
+      verdictMs: setup.electionMs / 2,
       forward: options.forward,
       leader: () => this.#knownLeader(),
     });
@@ -515,7 +516,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const before = this.#view;
     this.#view = this.#options.runnable.view(this.#config, stateOf(state));
     if (before.leader !== this.#view.leader || before.term !== this.#view.term) {
-      this.#proposals.forgetForwarded();
+      this.#proposals.onLeaderChange();
       if (this.#view.leader !== null) this.#shell.wake();
     }
     this.#saver.onTurn(this.#view.commitIndex);
