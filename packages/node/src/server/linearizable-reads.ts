@@ -110,6 +110,12 @@ export class LinearizableReads {
     this.#wakeAt(this.#notBefore);
   }
 
+  /** The latest read may have gone to the former leader. The new one is asked at once. */
+  onLeaderChange(): void {
+    this.#asked = null;
+    this.#notBefore = 0;
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#deadlines.stop();

@@ -25,6 +25,35 @@ test("a member without others leads without waiting for an election's time", asy
   store.stop();
 });
 
+test("a read that was sent to a leader is sent to its successor at once", async () => {
+  const [b, c] = [nodeId("00000000000000b2"), nodeId("00000000000000c3")];
+  const asked: string[] = [];
+  const store = open({
+    clock: new FakeClock(),
+    commandsMax: 20,
+    setup: { ...setup, voters: [self, b, c] },
+    send: (to, { type }) => void (type === "readIndex" && asked.push(to)),
+  });
+  store.begin();
+  const read = store.linearize();
+  for (const [at, from] of [b, c].entries()) {
+    const heartbeat = {
+      cluster: "c",
+      term: at + 1,
+      prevLogIndex: 0,
+      prevLogTerm: 0,
+      entries: [],
+      leaderCommit: 0,
+      round: 0,
+    };
+    expect(store.receive(from, { type: "appendEntries", ...heartbeat })).toBe(true);
+    await turn();
+  }
+  expect(asked).toEqual([b, c]);
+  store.stop();
+  await expect(read).rejects.toMatchObject({ fault: "stopped" });
+});
+
 test("a member that stops during a write tells its disk what is committed", async () => {
   const { store, flush, written } = await leader();
   const first = store.propose(put("a"));

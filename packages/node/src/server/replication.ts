@@ -517,6 +517,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#view = this.#options.runnable.view(this.#config, stateOf(state));
     if (before.leader !== this.#view.leader || before.term !== this.#view.term) {
       this.#proposals.onLeaderChange();
+      this.#reads.onLeaderChange();
       if (this.#view.leader !== null) this.#shell.wake();
     }
     this.#saver.onTurn(this.#view.commitIndex);
