@@ -37,7 +37,10 @@ const SETBACK_MS = 1_000;
 export class LeaseCalls {
   readonly #options: LeaseCallsOptions;
   readonly #asks = new Turnstile(ASKS_MAX);
+  /** Each ends the pause of a question that is to be repeated. */
+  readonly #pauses = new Set<() => void>();
   #setbackAt = -Infinity;
+  #isStopped = false;
 
   constructor(options: LeaseCallsOptions) {
     this.#options = options;
@@ -47,12 +50,12 @@ export class LeaseCalls {
    * The remaining time of a lease, after a renewal if requested. Asks the lessor, and repeats that while there is none or it
    * changes, as long as a request may take.
    *
-   * @throws MemberError (by rejection) if there was no answer in time
+   * @throws MemberError (by rejection) if there was no answer in time, or this member stops
    */
   async ask(question: LeaseQuestion): Promise<LeaseLife | null> {
-    const { self, clock, requestTimeoutMs, retryMs } = this.#options;
+    const { self, clock, requestTimeoutMs } = this.#options;
     const end = clock.now() + requestTimeoutMs;
-    while (true) {
+    while (!this.#isStopped) {
       const leader = this.#options.leader();
       if (clock.now() >= end) throw new MemberError(leader === null ? "noLeader" : "timeout");
       if (leader !== null) {
@@ -67,8 +70,27 @@ export class LeaseCalls {
           this.#onSetback(error);
         }
       }
-      await new Promise<void>((resolve) => void clock.alarm(clock.now() + retryMs, resolve));
+      await this.#pause();
     }
+    throw new MemberError("stopped");
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const end of this.#pauses) end();
+  }
+
+  async #pause(): Promise<void> {
+    if (this.#isStopped) return;
+    const { clock, retryMs } = this.#options;
+    await new Promise<void>((resolve) => {
+      const end = (): void => {
+        this.#pauses.delete(end);
+        resolve();
+      };
+      this.#pauses.add(end);
+      clock.alarm(clock.now() + retryMs, end);
+    });
   }
 
   /**
@@ -102,7 +124,7 @@ export class LeaseCalls {
 
   #onSetback(error: unknown): void {
     const now = this.#options.clock.now();
-    if (now - this.#setbackAt < SETBACK_MS) return;
+    if (this.#isStopped || now - this.#setbackAt < SETBACK_MS) return;
     this.#setbackAt = now;
     this.#options.onSetback("The lessor could not be asked.", error);
   }

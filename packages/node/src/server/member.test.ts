@@ -321,3 +321,17 @@ test("renewals that fail together are logged once a second", async () => {
   };
   expect([await linesAfter(0), await linesAfter(999), await linesAfter(1)]).toEqual([1, 1, 2]);
 });
+
+test("renewals end when the member stops, whether they wait for an answer or for their next attempt", async () => {
+  const answers: (() => void)[] = [];
+  const ask = () => new Promise<Plain>((_, reject) => answers.push(() => reject(new PeerError("closed", ""))));
+  const { member } = follower(ask);
+  const renewals = Promise.allSettled(["1", "2"].map((id) => member.keepLeaseAlive(id)));
+  await setImmediate();
+  answers[0]?.();
+  await setImmediate();
+  member.stop();
+  answers[1]?.();
+  const stopped = { status: "rejected", reason: { fault: "stopped" } };
+  expect(await renewals).toMatchObject([stopped, stopped]);
+});

@@ -361,6 +361,7 @@ export class Member implements Backend {
 
   stop(): void {
     this.#lessor.stop();
+    this.#leases.stop();
     this.#compactor?.stop();
     this.#membership.stop();
     this.#replication.stop();

@@ -21,6 +21,15 @@ test("an alarm rings at its time and not before, however far away that is", () =
   expect(rung).toEqual([1, 30, 400]);
 });
 
+test("an alarm does not keep the process alive", () => {
+  vi.useRealTimers();
+  const timers = () => process.getActiveResourcesInfo().filter((kind) => kind === "Timeout").length;
+  const before = timers();
+  const cancel = monotonicClock.alarm(monotonicClock.now() + DAY_MS, () => undefined);
+  expect(timers()).toBe(before);
+  cancel();
+});
+
 test("a long alarm can be cancelled at any time", () => {
   const rung: number[] = [];
   const cancel = monotonicClock.alarm(monotonicClock.now() + 100 * DAY_MS, () => rung.push(1));

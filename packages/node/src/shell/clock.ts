@@ -10,7 +10,10 @@ export type Clock = {
 /** The longest timer in Node, 25 days. A longer one would fire at once. */
 export const TIMER_MS_MAX: number = 2 ** 31 - 1;
 
-/** The time of this process, including time in which it is suspended. */
+/**
+ * The time of this process, including time in which it is suspended. Its alarms don't keep the process alive: a running node has
+ * open ports, and a stopped one should not wait for the timeouts of its last calls.
+ */
 export const monotonicClock: Clock = {
   now: () => performance.now(),
   alarm(at, ring) {
@@ -18,6 +21,7 @@ export const monotonicClock: Clock = {
     const wait = (): void => {
       const ms = Math.max(0, Math.ceil(at - performance.now()));
       handle = ms <= TIMER_MS_MAX ? setTimeout(ring, ms) : setTimeout(wait, TIMER_MS_MAX);
+      handle.unref();
     };
     wait();
     return () => {
