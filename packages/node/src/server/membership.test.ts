@@ -277,11 +277,13 @@ test("a retiring leader transfers leadership to the member with the longest log,
   expect(rig.done).toEqual([]);
 });
 
-test("a retiring leader passes over a member that has just gone, and does not wait if all have", async () => {
+test("a retiring leader passes over a member that has just gone, and does not wait for one that goes", async () => {
   const rig = Object.assign(new Rig(founders).list(...founders), { connected: [B] });
-  void rig.membership.retire();
+  const retired = rig.membership.retire();
   expect(await rig.turn()).toContain(`transfer to ${B}`);
   rig.connected = [];
+  await rig.turn();
+  await retired;
   await rig.membership.retire();
   expect(rig.done).toEqual([]);
 });

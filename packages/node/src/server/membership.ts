@@ -134,8 +134,11 @@ export class Membership {
     const voters = this.#reachable(this.#otherVoters());
     const next = longestLog(voters.filter(({ node }) => !this.#isRemoved(node))) ?? longestLog(voters);
     if (next === null || !replication.transferLeadership(next.node)) return;
+    // If all members stop together, the successor does too.
+    const isOver = ({ leader }: ProtocolView): boolean =>
+      (leader !== this.#self && leader !== null) || !this.#isConnected(next.node);
     try {
-      await this.#until(({ leader }) => leader !== this.#self && leader !== null, true, this.#options.electionMs);
+      await this.#until(isOver, true, this.#options.electionMs);
     } catch (error) {
       this.#options.events.onSetback("Leadership was not handed over before stopping; the others will elect.", error);
     }
