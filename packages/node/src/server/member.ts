@@ -351,12 +351,13 @@ export class Member implements Backend {
     }
   }
 
-  /** If it leads, transfers leadership to the member with the longest log. Resolves when that has succeeded or failed. */
+  /** Prepares for a stop: transfers leadership, and completes its own removal. Resolves when that has succeeded or failed. */
   async retire(): Promise<void> {
-    if (!this.#isLeader()) return;
+    const hasLed = this.#isLeader();
     await this.#membership.retire();
     const { peers, clock, electionMs } = this.#options;
-    if (!this.#isLeader()) await untilOthersKnow({ self: this.#self, peers, clock, timeoutMs: electionMs / 4 });
+    if (hasLed && !this.#isLeader())
+      await untilOthersKnow({ self: this.#self, peers, clock, timeoutMs: electionMs / 4 });
   }
 
   stop(): void {

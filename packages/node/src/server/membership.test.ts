@@ -307,34 +307,6 @@ describe("a leader whose followers count as silent, since it has just checked it
   });
 });
 
-describe("a removed leader", () => {
-  const removed = (given: Partial<Rig> = {}): Rig => {
-    const rig = Object.assign(new Rig(founders).list(...founders), given);
-    rig.apply({ type: "memberRemove", id: A });
-    return rig;
-  };
-  const steps = async (rig: Rig) => (await rig.turn()).filter((done) => /^(transfer|change)/.test(done));
-
-  test("hands over first, and changes the configuration itself only if that has failed", async () => {
-    const rig = removed();
-    expect(await steps(rig)).toEqual([`transfer to ${C}`]);
-    rig.clock.advance(ELECTION_MS - 1);
-    expect(await steps(rig)).toEqual([]);
-    rig.clock.advance(1);
-    expect(await steps(rig)).toEqual([`change to ${B} ${C} and `]);
-  });
-
-  test("chooses a voter that is connected, and in the committed list", async () => {
-    expect(await steps(removed({ connected: [B] }))).toEqual([`transfer to ${B}`]);
-    expect(await steps(removed({ committed: [member(B)] }))).toEqual([`transfer to ${B}`]);
-  });
-
-  test("does not wait if it can't hand over", async () => {
-    expect(await steps(removed({ connected: [] }))).toEqual([`change to ${B} ${C} and `]);
-    expect(await steps(removed({ movesLeadership: false }))).toEqual([`change to ${B} ${C} and `]);
-  });
-});
-
 describe("a removed leader that can't leave the configuration, since a new voter does not answer", () => {
   /** The transfers that it requests after `removed` have left the list. */
   async function transfers(removed: readonly string[], areActive = true): Promise<readonly string[]> {

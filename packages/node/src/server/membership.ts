@@ -7,13 +7,14 @@ import { nodeId } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { memberIdOf } from "../config/ids.ts";
 import type { PeerStatus } from "../peers/index.ts";
-import type { Follower, ProtocolView, Refusal } from "../protocols/index.ts";
+import type { ProtocolView, Refusal } from "../protocols/index.ts";
 import { isRemoved, membersOf } from "../store/index.ts";
 import type { Member, MemberId, StoreCommand, StoreResult } from "../store/types.ts";
 import { AddressBook } from "./address-book.ts";
 import type { AddressBookOptions } from "./address-book.ts";
 import { MemberError } from "./backend.ts";
 import type { MembershipResult } from "./backend.ts";
+import { Handover } from "./handover.ts";
 import { RemovedError } from "./removed.ts";
 import type { ChangeAnswer, MembershipChange } from "./member-words.ts";
 import { isInStep, learningFirst, membershipOf, SECOND_LOOK, takesPart } from "./reconfiguration.ts";
@@ -45,6 +46,7 @@ export class Membership {
   readonly #options: MembershipOptions;
   readonly #self: MemberId;
   readonly #waiters: Waiters;
+  readonly #handover: Handover;
   /** This member's own commands in progress, and the earliest time of the next request for the configuration. */
   readonly #underWay = new Set<StoreCommand["type"]>();
   #notBefore = 0;
@@ -54,8 +56,6 @@ export class Membership {
   #atRest: readonly unknown[] | null = null;
   /** When the leader was lost. */
   #aloneSince: number | null = null;
-  /** Until when this removed leader waits for its successor. Null before its only attempt. */
-  #handOverEnd: number | null = null;
   /** Whether this member was removed and ends now. */
   #isLeaving = false;
 
@@ -63,6 +63,14 @@ export class Membership {
     this.#options = options;
     this.#self = options.identity.memberId;
     this.#waiters = new Waiters(options.clock, () => options.replication().view);
+    this.#handover = new Handover({
+      ...options,
+      self: this.#self,
+      isConnected: (id) => this.#isConnected(id),
+      isRemoved: (id) => this.#isRemoved(id),
+      waiters: this.#waiters,
+      onSetback: (what, error) => options.events.onSetback(what, error),
+    });
     this.addresses = new AddressBook(options, () => (this.#atRest = null));
   }
 
@@ -127,35 +135,23 @@ export class Membership {
     return this.#options.peers.status().some(({ peer, isConnected }) => peer === id && isConnected);
   }
 
-  /** Transfers leadership to the active voter with the longest log, if there is one, and preferably to one that is still listed. */
+  /**
+   * Prepares for a stop. A leader hands over. A removed member stays until the configuration has changed, since a quorum may need
+   * its vote for that.
+   */
   async retire(): Promise<void> {
-    const replication = this.#options.replication();
-    if (replication.view.leader !== this.#self) return;
-    const voters = this.#reachable(this.#otherVoters());
-    const next = longestLog(voters.filter(({ node }) => !this.#isRemoved(node))) ?? longestLog(voters);
-    if (next === null || !replication.transferLeadership(next.node)) return;
-    // If all members stop together, the successor does too.
-    const isOver = ({ leader }: ProtocolView): boolean =>
-      (leader !== this.#self && leader !== null) || !this.#isConnected(next.node);
-    try {
-      await this.#until(isOver, true, this.#options.electionMs);
-    } catch (error) {
-      this.#options.events.onSetback("Leadership was not handed over before stopping; the others will elect.", error);
-    }
-  }
-
-  /** Those of `followers` that could take over now. */
-  #reachable(followers: readonly Follower[]): readonly Follower[] {
-    // One that has just gone still counts as active.
-    const connected = followers.filter(({ node }) => this.#isConnected(node));
-    const active = connected.filter(({ isActive }) => isActive);
-    // See `SECOND_LOOK`.
-    return active.length > 0 ? active : connected;
-  }
-
-  #otherVoters(): readonly Follower[] {
-    const replication = this.#options.replication();
-    return (replication.followers() ?? []).filter(({ node }) => replication.view.voters.includes(node));
+    await this.#handover.beforeStop();
+    if (!this.#isRemoved()) return;
+    const mayGo = (view: ProtocolView): boolean =>
+      this.#isLeaving ||
+      (view.isSettled && !takesPart(this.#self, view)) ||
+      !view.voters.some((node) => node !== this.#self && this.#isConnected(node));
+    await this.#until(mayGo, false).catch((error: unknown) => {
+      this.#options.events.onSetback(
+        "This member stops before its removal is complete. If the others have no quorum, start it again.",
+        error,
+      );
+    });
   }
 
   onRefused(refusal: Refusal): void {
@@ -288,7 +284,7 @@ export class Membership {
       const members = this.#options.replication().committedMembers;
       if (members.length === 0 || this.#options.isUnmarked()) {
         if (identity.members.length > 0) this.#keepUp({ type: "membersInit", members: identity.members });
-      } else if (view.isSettled && !isInStep(view, members) && !this.#handsOverFirst(members)) {
+      } else if (view.isSettled && !isInStep(view, members) && !this.#handover.beforeRemoval(members)) {
         this.#follow(members);
       }
     }
@@ -297,22 +293,6 @@ export class Membership {
     if (own === undefined || clientUrls === null) return;
     if (own.name === name && own.clientUrls.join(" ") === clientUrls.join(" ")) return;
     this.#keepUp({ type: "memberPublish", id: this.#self, name, clientUrls });
-  }
-
-  /**
-   * A removed leader leaves the change of the configuration to a successor. If it made the change itself, the others could wait a
-   * whole election timeout for a leader, and commands on their way to it could be lost. It does so if the handover fails.
-   */
-  #handsOverFirst(members: readonly Member[]): boolean {
-    if (members.some(({ id }) => id === this.#self)) return false;
-    const { clock, electionMs, replication } = this.#options;
-    if (this.#handOverEnd === null) {
-      const { voters } = membershipOf(members);
-      const next = longestLog(this.#reachable(this.#otherVoters().filter(({ node }) => voters.includes(node))));
-      const isAsked = next !== null && replication().transferLeadership(next.node);
-      this.#handOverEnd = clock.now() + (isAsked ? electionMs : 0);
-    }
-    return clock.now() < this.#handOverEnd;
   }
 
   #follow(members: readonly Member[]): void {
@@ -329,16 +309,7 @@ export class Membership {
     const { view, committedMembers } = replication;
     const next = learningFirst(nodeId(this.#self), view, replication.followers() ?? [], committedMembers);
     if (next !== null) replication.changeMembership(next.voters, next.learners);
-    if (this.#isRemoved()) this.#handOver();
-  }
-
-  /**
-   * New members refuse a leader that is not in the list, so they would never catch up. Only a listed voter takes over: removed ones
-   * would pass leadership back and forth. This member stays a voter.
-   */
-  #handOver(): void {
-    const next = longestLog(this.#otherVoters().filter(({ node, isActive }) => isActive && !this.#isRemoved(node)));
-    if (next !== null) this.#options.replication().transferLeadership(next.node);
+    if (this.#isRemoved()) this.#handover.forNewMembers();
   }
 
   /** Proposes a command of this member itself, one at a time. If it fails, a later turn repeats it. */
@@ -368,8 +339,4 @@ export class Membership {
     if (view.leader === this.#self || takesPart(this.#self, view) || !view.isSettled) return;
     this.#leave(new RemovedError(this.#self));
   }
-}
-
-function longestLog(followers: readonly Follower[]): Follower | null {
-  return followers.reduce<Follower | null>((a, b) => (a === null || b.match > a.match ? b : a), null);
 }
