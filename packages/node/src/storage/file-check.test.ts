@@ -87,6 +87,22 @@ test.each([0x4000, 0x8000])("a page with the flag %i, which keeps LMDB from writ
   }),
 );
 
+test.each([
+  [0, 28, 0x2000, "calls the file encrypted"],
+  [1, 28, 0x2000, "calls the file encrypted"],
+  [1, 28, 0x04, "the tree of free pages has the flags"],
+  [1, 28, 0x08, "the tree of free pages has the flags"],
+  [1, 76, 0x02, "the tree of records has the flags"],
+])("meta page %i is refused if the flags at %i differ by %i", (page, at, flag, complaint) =>
+  inFolder(async (directory) => {
+    const { file, pageSize } = await fileWith(directory, put(1, 10));
+    const flagsAt = page * pageSize + PAGE_HEADER + at;
+    file.writeUInt16LE(file.readUInt16LE(flagsAt) ^ flag, flagsAt);
+    writeFileSync(dataFile(directory), file);
+    expect(() => readRecords(directory, () => {})).toThrow(complaint);
+  }),
+);
+
 test(`random transactions (QUORATE_SEED=${seed} QUORATE_TRANSACTIONS=${TRANSACTIONS})`, () => {
   const random = randomFrom(seed);
   const sizeOf = (): number => 1 + random([30, 30, 300, 300, 300, 2_100, 9_000, 70_000][random(8)] ?? 1);

@@ -33,6 +33,11 @@ const META_BYTES = 8 + 8 + 8 + 2 * 48 + 8 + 8;
 const MAGIC = 0xbeefc0de;
 const DATA_VERSION = 2;
 const META_FLAG = 0x08;
+/** The flags of a tree that decide how its keys are sorted, and whether they may repeat. Only the free pages have numbers as keys. */
+const KIND_OF_TREE = 0x7e;
+const INTEGER_KEYS = 0x08;
+/** The flags of the tree of free pages also describe the whole file. */
+const ENCRYPTED = 0x2000;
 const NO_PAGE = 2n ** 64n - 1n;
 
 /** Consecutive pages are read in blocks of this size: most of the time would otherwise go into system calls. */
@@ -116,6 +121,10 @@ export class PageFile {
       throw new FileFault(`the meta pages have the transactions ${both}, which are not consecutive`);
     }
     const [latest, earlier] = even.transaction >= odd.transaction ? [even, odd] : [odd, even];
+    if (((even.free.flags | odd.free.flags) & ENCRYPTED) !== 0)
+      throw new FileFault("a meta page calls the file encrypted");
+    checkKind(latest.free, INTEGER_KEYS);
+    checkKind(latest.main, 0);
     this.#checkRoot(latest, latest.transaction);
     // If LMDB can't write a meta page, it restores the transaction's number, but leaves the new root. The journals still have
     // that transaction's data. If instead the page was written and its number damaged later, reading the journals fails.
@@ -155,6 +164,11 @@ export class PageFile {
       main: treeAt(content, 24 + 48, `the tree of records`),
     };
   }
+}
+
+/** With other flags LMDB would look for keys in the wrong places, or end the process. */
+function checkKind({ name, flags }: Tree, kind: number): void {
+  if ((flags & KIND_OF_TREE) !== kind) throw new FileFault(`${name} has the flags ${flags}`);
 }
 
 function treeAt(meta: Buffer, at: number, name: string): Tree {
