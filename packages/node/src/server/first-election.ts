@@ -8,6 +8,7 @@
 import type { NodeId } from "@quorate/core";
 import type { Peers } from "../peers/index.ts";
 import type { Clock } from "../shell/clock.ts";
+import { connectedOf } from "./connected.ts";
 import type { Question } from "./member-words.ts";
 import type { Replication } from "./replication-types.ts";
 
@@ -36,8 +37,8 @@ export class FirstElection {
     const { voters } = replication.view;
     if (!this.#isWaiting() || !voters.includes(self)) return;
     const others = voters.filter((voter) => voter !== self);
-    const connected = new Set(peers.status().flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
-    if (!others.every((voter) => connected.has(voter))) return;
+    const connected = connectedOf(peers.status());
+    if (!others.every((voter) => connected.includes(voter))) return;
     const question: Question = { type: "leader" };
     const askedAt = clock.now();
     const answers = await Promise.allSettled(others.map((voter) => peers.ask(voter, question, timeoutMs)));

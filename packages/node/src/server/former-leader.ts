@@ -6,6 +6,7 @@
 import type { NodeId } from "@quorate/core";
 import type { Peers } from "../peers/index.ts";
 import type { Clock } from "../shell/clock.ts";
+import { connectedOf } from "./connected.ts";
 import type { Question } from "./member-words.ts";
 
 type Options = {
@@ -15,6 +16,7 @@ type Options = {
   readonly timeoutMs: number;
 };
 
+/** How often a member is asked within the timeout, at most. */
 const QUESTIONS_MAX = 25;
 
 /** Resolves when no connected member names this one as its leader, or after the timeout. */
@@ -29,5 +31,5 @@ export async function untilOthersKnow({ self, peers, clock, timeoutMs }: Options
       await new Promise<void>((resolve) => void clock.alarm(clock.now() + timeoutMs / QUESTIONS_MAX, resolve));
     }
   };
-  await Promise.all(peers.status().flatMap(({ peer, isConnected }) => (isConnected ? [waitFor(peer)] : [])));
+  await Promise.all(connectedOf(peers.status()).map(waitFor));
 }

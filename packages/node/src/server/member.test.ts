@@ -135,15 +135,19 @@ test("a stopping member asks the others for their leader only if it has handed l
     isSettled: true,
   };
   const ask = vi.fn(() => Promise.resolve(leader));
+  let canHandOver = false;
   const { member } = follower(ask, {
     view,
     status: () => [{ peer: leader, isConnected: true } as PeerStatus],
     followers: () => [{ node: leader, match: 0, isActive: true }],
     transferLeadership: (to) => {
-      view.leader = to;
-      return true;
+      if (canHandOver) view.leader = to;
+      return canHandOver;
     },
   });
+  await member.retire();
+  expect(ask).not.toHaveBeenCalled();
+  canHandOver = true;
   await member.retire();
   await member.retire();
   expect(ask.mock.calls).toEqual([[leader, { type: "leader" }, 25]]);

@@ -10,6 +10,7 @@ import type { Follower, ProtocolView } from "../protocols/index.ts";
 import { isSameSet } from "../same-set.ts";
 import type { Member, MemberId } from "../store/types.ts";
 import type { PeerStatus } from "../peers/index.ts";
+import { connectedOf } from "./connected.ts";
 import type { ChangeAnswer, MembershipChange } from "./member-words.ts";
 import type { Replication } from "./replication-types.ts";
 import type { MemberFault } from "./backend.ts";
@@ -88,7 +89,7 @@ export function verdictOn(
   if (change.type === "remove" && !present.voters.includes(nodeId(change.id))) return { type: "yes" };
   const view = members.length === 0 ? present : { ...present, voters: membershipOf(members).voters };
   if (isLastVoter(change, present) || isLastVoter(change, view)) return { type: "no", fault: "unhealthyCluster" };
-  const connected = new Set(peers.flatMap(({ peer, isConnected }) => (isConnected ? [peer] : [])));
+  const connected = new Set(connectedOf(peers));
   // A member that has never run has no name. It only follows a listed leader, so it can't be the last voter.
   const nameless = new Set(members.flatMap(({ id, name }) => (name === "" ? [nodeId(id)] : [])));
   const started = view.voters.filter((node) => node === self || connected.has(node) || !nameless.has(node));

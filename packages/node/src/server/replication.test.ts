@@ -54,6 +54,32 @@ test("a read that was sent to a leader is sent to its successor at once", async 
   await expect(read).rejects.toMatchObject({ fault: "stopped" });
 });
 
+test("a replaced leader gives up forwarded commands without a verdict after half an election timeout", async () => {
+  const clock = new FakeClock();
+  let isDiskStuck = false;
+  const write = (): Promise<void> => (isDiskStuck ? new Promise(nothing) : Promise.resolve());
+  const store = open({ clock, commandsMax: 20, write });
+  store.begin();
+  while (store.view.commitIndex === 0) {
+    clock.advance(0);
+    await turn();
+  }
+  isDiskStuck = true;
+  const faults: unknown[] = [];
+  store.takeForwarded([{ origin: "other/1", number: 1, command: put("a") }])?.catch(({ fault }) => faults.push(fault));
+  await turn();
+  const heartbeat = { cluster: "c", term: 2, prevLogIndex: 0, prevLogTerm: 0, entries: [], leaderCommit: 0, round: 0 };
+  store.receive(nodeId("00000000000000b2"), { type: "appendEntries", ...heartbeat });
+  await turn();
+  clock.advance(setup.electionMs / 2 - 1);
+  await turn();
+  expect(faults).toEqual([]);
+  clock.advance(1);
+  await turn();
+  expect(faults).toEqual(["leaderChanged"]);
+  store.stop();
+});
+
 test("a member that stops during a write tells its disk what is committed", async () => {
   const { store, flush, written } = await leader();
   const first = store.propose(put("a"));
