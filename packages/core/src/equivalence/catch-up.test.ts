@@ -10,16 +10,19 @@ import {
   c,
   command,
   compact,
+  configOf,
   decided,
   delivery,
   from,
   messagesOf,
+  rounds,
   send,
   started,
 } from "../conformance/rounds-scenario.ts";
 import type { Told } from "../conformance/rounds-scenario.ts";
-import { latestDurable } from "./index.ts";
-import type { Entry, RoundsMessage } from "./index.ts";
+import type { Input } from "../protocol.ts";
+import { latestDurable, roundsConfig } from "./index.ts";
+import type { Entry, Rounds, RoundsMessage } from "./index.ts";
 
 describe("a node that was away", () => {
   const first: Entry = { round: 1, from: a, life: 1, number: 1, content: command("x") };
@@ -41,6 +44,44 @@ describe("a node that was away", () => {
     expect(after(state, b, from(a, alive(3, 3))).effects).toEqual([]);
     expect(after(state, b, HEARTBEAT, from(a, alive(3, 3))).effects).toEqual([send(a, behind)]);
     expect(after(state, b, HEARTBEAT, from(c, alive(3, 3))).effects).toEqual([send(c, behind)]);
+  });
+
+  describe("with goneAfterHeartbeats", () => {
+    const options = { ...configOf(b), silentHeartbeats: 4, resendAfterHeartbeats: 8 };
+    const asked = after(started(), b, from(a, alive(3, 3))).state;
+    /** The effects of a heartbeat of c after these inputs. */
+    function onHearingC(goneAfterHeartbeats: number | null, ...inputs: readonly Input<Rounds<Told>>[]) {
+      const config = roundsConfig(goneAfterHeartbeats === null ? options : { ...options, goneAfterHeartbeats });
+      const state = inputs.reduce((before, input) => rounds.step(config, before, input).state, asked);
+      return rounds.step(config, state, from(c, alive(3, 3))).effects;
+    }
+
+    test("asks another node as soon as the first one's heartbeats are missing", () => {
+      expect(onHearingC(2, HEARTBEAT)).toEqual([]);
+      expect(onHearingC(2, HEARTBEAT, HEARTBEAT)).toEqual([send(c, behind)]);
+      expect(onHearingC(null, HEARTBEAT, HEARTBEAT, HEARTBEAT, HEARTBEAT)).toEqual([]);
+    });
+
+    test("waits for a slow answer of a node that runs, and for the rest of a snapshot", () => {
+      expect(onHearingC(2, HEARTBEAT, from(a, alive(3, 3)), HEARTBEAT)).toEqual([]);
+      const snapshot = { index: 2, round: 2, position: asked.volatile.position };
+      const chunk = {
+        type: "snapshot",
+        snapshot,
+        at: 0,
+        count: 2,
+        chunk: "s1",
+        next: 3,
+        latest: 3,
+        entries: [],
+      } as const;
+      expect(onHearingC(2, from(a, chunk), HEARTBEAT, HEARTBEAT)).toEqual([]);
+    });
+
+    test("refuses a number that missing heartbeats never reach", () => {
+      expect(() => onHearingC(5)).toThrow("at most silentHeartbeats, which is 4");
+      expect(() => onHearingC(0)).toThrow("goneAfterHeartbeats is 0");
+    });
   });
 
   test("gets whole rounds, and asks on until it has all", () => {

@@ -6,6 +6,7 @@
 import { allChunks, append, chunkCount, emptyLog, entryAt, lastIndex } from "../log/index.ts";
 import { NO_CHUNKS, slice, withChunks } from "../log/index.ts";
 import type { NodeId, Signature } from "../protocol.ts";
+import { isGone } from "./coordinator.ts";
 import { andThen, send, unchanged, withVolatile } from "./effects.ts";
 import { positionAfter } from "./position.ts";
 import { deliver, enterRound, outputsOf } from "./round.ts";
@@ -36,9 +37,20 @@ export function askFor<C extends Signature>(
 ): RoundsStep<C> {
   const { catchUp } = state.volatile;
   if (latest <= state.durable.instance.round || from === context.config.self) return unchanged(state);
-  if (catchUp !== null && catchUp.silent < context.config.resendAfterHeartbeats) return unchanged(state);
+  if (catchUp !== null && isAnswerExpected(context, state, catchUp)) return unchanged(state);
   // The chunks of two nodes' snapshots can't be combined.
   return ask(state, from, catchUp?.node === from ? catchUp.snapshot : null);
+}
+
+/** A snapshot gets more time, since another node would send its own from the start. */
+function isAnswerExpected<C extends Signature>(
+  { config }: Context<C>,
+  state: RoundsState<C>,
+  { node, silent, snapshot }: CatchUp,
+): boolean {
+  // After a start, nodes count as gone until their first heartbeat.
+  const isLost = snapshot === null && silent > 0 && isGone(config, state.volatile, node);
+  return !isLost && silent < config.resendAfterHeartbeats;
 }
 
 function ask<C extends Signature>(state: RoundsState<C>, node: NodeId, snapshot: CatchUp["snapshot"]): RoundsStep<C> {

@@ -21,12 +21,18 @@ export type RoundsOptions<K> = {
    * messages are sent twice, and make others slower.
    */
   readonly resendAfterHeartbeats?: number;
+  /**
+   * A node counts as gone if this many of its heartbeats are missing; at most `silentHeartbeats`. Its answer with decisions is no
+   * longer awaited, and if it is the coordinator, its successor waits only once. By default no node counts as gone.
+   */
+  readonly goneAfterHeartbeats?: number;
 };
 
 /**
  * The configuration of the node `self` for total order broadcast from consensus.
  *
  * @throws RangeError if `self` is not among the nodes, if a node is named twice, or if a number is not a positive safe integer
+ *   within its limit
  */
 export function roundsConfig<K>(options: RoundsOptions<K>): RoundsConfig<K> {
   const { self, consensus, messagesPerRoundMax = 256, bytesPerRoundMax = null } = options;
@@ -35,11 +41,16 @@ export function roundsConfig<K>(options: RoundsOptions<K>): RoundsConfig<K> {
   const twice = nodes.find((node, at) => node === nodes[at - 1]);
   if (twice !== undefined) throw new RangeError(`Node ${twice} is named twice.`);
   if (!nodes.includes(self)) throw new RangeError(`Node ${self} is not among the nodes: ${nodes.join(", ")}.`);
-  const limits = { messagesPerRoundMax, undeliveredMax, silentHeartbeats, resendAfterHeartbeats };
+  const { goneAfterHeartbeats } = options;
+  const optional = goneAfterHeartbeats === undefined ? {} : { goneAfterHeartbeats };
+  const limits = { messagesPerRoundMax, undeliveredMax, silentHeartbeats, resendAfterHeartbeats, ...optional };
   const numbers = bytesPerRoundMax === null ? limits : { ...limits, bytesPerRoundMax };
   for (const [name, number] of Object.entries(numbers)) {
     if (Number.isSafeInteger(number) && number >= 1) continue;
     throw new RangeError(`${name} is ${number}, and has to be a safe integer of at least 1.`);
+  }
+  if ((goneAfterHeartbeats ?? 0) > silentHeartbeats) {
+    throw new RangeError(`goneAfterHeartbeats has to be at most silentHeartbeats, which is ${silentHeartbeats}.`);
   }
   return { self, nodes, consensus, ...limits, bytesPerRoundMax };
 }

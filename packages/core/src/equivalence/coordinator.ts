@@ -4,7 +4,7 @@
  */
 
 import type { NodeId, Signature } from "../protocol.ts";
-import type { RoundsConfig, RoundsState } from "./types.ts";
+import type { RoundsConfig, RoundsState, RoundsVolatile } from "./types.ts";
 
 /** Whether this node proposes in this round: as the coordinator, or because there was no progress for too long. */
 export function isProposer<C extends Signature>(config: RoundsConfig<C["config"]>, state: RoundsState<C>): boolean {
@@ -27,6 +27,15 @@ export function shouldCoordinate<C extends Signature>(
   state: RoundsState<C>,
 ): boolean {
   return isProposer(config, state) && !coordinates(config, state);
+}
+
+/** Whether so many heartbeats of `node` are missing that it is not waited for. */
+export function isGone<C extends Signature>(
+  { goneAfterHeartbeats = Infinity }: RoundsConfig<unknown>,
+  { peers }: RoundsVolatile<C>,
+  node: NodeId,
+): boolean {
+  return peers.some((peer) => peer.node === node && peer.silent >= goneAfterHeartbeats);
 }
 
 /** A round should end within so many heartbeats, so that the next node has taken over before another one tries to. */

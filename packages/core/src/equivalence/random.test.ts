@@ -23,12 +23,17 @@ import { consensusFromTotalOrder, totalOrderFromConsensus } from "./index.ts";
 import type { Rounds } from "./index.ts";
 
 const SMALL = { messagesPerRoundMax: 3, undeliveredMax: 15, silentHeartbeats: 2 };
+const WITH_GONE = { ...SMALL, resendAfterHeartbeats: 3, goneAfterHeartbeats: 1 };
 
 const three: Case<Rounds<Paxos>> = { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), SMALL) };
 const clusters: readonly (readonly [string, Case<Rounds<Paxos>>])[] = [
   ["one node", { subject, members: roundsMembers(paxosMembers(["a"])) }],
   ["two nodes", { subject, members: roundsMembers(paxosMembers(["a", "b"]), SMALL) }],
   ["three nodes with small limits", three],
+  [
+    "three nodes that don't wait for one that is gone",
+    { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), WITH_GONE) },
+  ],
   ["five nodes", { subject, members: roundsMembers(paxosMembers(["a", "b", "c", "d", "e"])) }],
 ];
 

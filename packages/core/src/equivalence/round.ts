@@ -5,7 +5,7 @@ import type { ConsensusView } from "../consensus/index.ts";
 import { append, lastIndex } from "../log/index.ts";
 import type { Plain } from "../plain/plain.ts";
 import type { Effect, Input, NodeId, Signature, Step } from "../protocol.ts";
-import { coordinates, isProposer } from "./coordinator.ts";
+import { coordinates, isGone, isProposer } from "./coordinator.ts";
 import { andThen, send, unchanged, withVolatile } from "./effects.ts";
 import { entriesOf, positionAfter } from "./position.ts";
 import type { Context, Entry, Index, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
@@ -103,6 +103,8 @@ export function enterRound<C extends Signature>(
   const { consensus, config } = context;
   const initial = consensus.initial(config.consensus);
   const begun = consensus.start(config.consensus, initial);
+  // The round may have decided what a lost coordinator had proposed, so that this node's claim to the role needs another one.
+  const isTakingOver = volatile.hasProposed && isGone(config, volatile, volatile.position.coordinator.node);
   const entered: RoundsState<C> = {
     durable: { ...durable, instance: { round: next, state: initial } },
     volatile: {
@@ -111,7 +113,7 @@ export function enterRound<C extends Signature>(
       timers: [],
       hasProposed: false,
       undelivered: stillUndelivered(volatile.undelivered, volatile.position),
-      waited: 0,
+      waited: isTakingOver ? volatile.waited : 0,
       catchUp: null,
     },
   };

@@ -194,6 +194,20 @@ describe("the coordinator", () => {
     expect(after(next, b, broadcast("x")).effects).toEqual(proposal(2, messagesOf(b, 2, "x")));
   });
 
+  test("that is gone is waited for once, though the next round decides what it had proposed", () => {
+    const effectsOf = (gone: { goneAfterHeartbeats?: number }, ...inputs: readonly Input<Rounds<Told>>[]) => {
+      const config = { ...configOf(b), ...gone };
+      const state = inputs.reduce((before, input) => rounds.step(config, before, input).state, started());
+      return rounds
+        .step(config, state, decided(1, messagesOf(a, 1, "x")))
+        .effects.filter(({ type }) => type === "send");
+    };
+    const gone = { goneAfterHeartbeats: 1 };
+    expect(effectsOf(gone, HEARTBEAT, HEARTBEAT)).toEqual(proposal(2, claim(b, 1)).slice(0, 1));
+    expect(effectsOf({}, HEARTBEAT, HEARTBEAT)).toEqual([]);
+    expect(effectsOf(gone, HEARTBEAT, HEARTBEAT, from(a, alive(1)))).toEqual([]);
+  });
+
   test("that is heard is not replaced, unless messages wait all the same", () => {
     expect(after(started(), b, HEARTBEAT, from(a, alive(1))).state.volatile.waited).toBe(0);
     expect(after(started(), b, broadcast("x"), HEARTBEAT, from(a, alive(1))).state.volatile.waited).toBe(1);

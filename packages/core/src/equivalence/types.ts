@@ -167,6 +167,7 @@ export type RoundsConfig<K> = {
   readonly undeliveredMax: number;
   readonly silentHeartbeats: number;
   readonly resendAfterHeartbeats: number;
+  readonly goneAfterHeartbeats?: number;
 };
 
 /**

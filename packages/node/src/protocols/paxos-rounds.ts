@@ -50,6 +50,7 @@ export const paxosRoundsRunnable: Runnable<Rounds<Paxos>> = {
 
   config(setup) {
     const { self, voters: nodes } = setup;
+    const silentHeartbeats = Math.floor(setup.electionMs / setup.heartbeatMs);
     return roundsConfig({
       self,
       nodes,
@@ -57,7 +58,9 @@ export const paxosRoundsRunnable: Runnable<Rounds<Paxos>> = {
       messagesPerRoundMax: setup.commandsPerMessageMax,
       bytesPerRoundMax: setup.bytesPerMessageMax,
       undeliveredMax: 16_384,
-      silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),
+      silentHeartbeats,
+      // Early enough for a member that lags to catch up before the coordinator's successor needs its vote.
+      goneAfterHeartbeats: Math.ceil(silentHeartbeats / 2),
       // Connections only lose messages when they break. Otherwise these are slow, and a repetition makes them slower.
       resendAfterHeartbeats: 2 * Math.ceil(setup.electionMs / setup.heartbeatMs),
     });
