@@ -23,6 +23,16 @@ describe("the transport", () => {
     expect(await rig.turn({ isSettled: true })).toEqual([`no peer ${C}`]);
   });
 
+  test("keeps a removed member until its verdict on forwarded commands has come", async () => {
+    const rig = new Rig(founders).list(...founders);
+    await rig.turn({ leader: nodeId(B) });
+    rig.awaited = C;
+    rig.apply({ type: "memberRemove", id: C });
+    expect(await rig.turn({ voters: [nodeId(A), nodeId(B)] })).toEqual([]);
+    rig.awaited = null;
+    expect(await rig.turn()).toEqual([`no peer ${C}`]);
+  });
+
   test("knows members that are in the log but not yet in the list, if they take part", async () => {
     const rig = new Rig([member(A), member(B)], [A, B, D]);
     rig.logged = new Map([

@@ -44,6 +44,8 @@ export class AddressBook {
   /** The addresses that members have told as their own, until the list has them too. */
   readonly #told = new Map<MemberId, Urls>();
   #leaderlessSince: number | null = null;
+  /** Whether a removed member is only kept for its verdict on commands. */
+  #keepsRemoved = false;
   /** This member's addresses in the list. */
   #own: Urls | null = null;
 
@@ -56,7 +58,7 @@ export class AddressBook {
 
   /** Whether turns have nothing to do until the list or the leader changes. */
   get isAtRest(): boolean {
-    return this.#heard.size === 0;
+    return this.#heard.size === 0 && !this.#keepsRemoved;
   }
 
   /** Tells a member where this one is. If that has missed a move, it could otherwise hear this one, but never answer. */
@@ -98,8 +100,14 @@ export class AddressBook {
       this.#peers.set(id, peerUrls);
       this.#options.peers.setPeer(nodeId(id), peerUrls);
     }
-    for (const id of this.#peers.keys()) {
-      if (present.has(id) || takesPart(id, view) || !view.isSettled) continue;
+    this.#drop([...this.#peers.keys()].filter((id) => !present.has(id) && !takesPart(id, view) && view.isSettled));
+  }
+
+  /** A former leader's refusals may be on their way. Without them, the commands could not be sent to the new leader. */
+  #drop(removed: readonly MemberId[]): void {
+    const done = removed.filter((id) => !this.#options.replication().awaitsVerdictOf(nodeId(id)));
+    this.#keepsRemoved = done.length < removed.length;
+    for (const id of done) {
       this.#peers.delete(id);
       this.#told.delete(id);
       this.#options.peers.removePeer(nodeId(id));

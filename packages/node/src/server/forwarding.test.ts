@@ -73,6 +73,7 @@ class World {
       case "notice":
         this.believed[act.who] = this.leader;
         this.#of(act.who).onLeaderChange();
+        this.#of(act.who).onNewLeader();
         break;
       case "apply":
         for (let at = this.applied[act.who] ?? 0; at < this.order.length; at++) {
@@ -126,6 +127,7 @@ class World {
       lotBytes: 40,
       unansweredBytesMax: 60,
       verdictMs: 50,
+      linearize: () => Promise.resolve(),
       retryMs: 10,
       forward: (_leader: NodeId, commands) =>
         new Promise((resolve, reject) => {

@@ -44,6 +44,7 @@ function follower(
     propose: change.propose ?? (() => Promise.reject(new Error("Nothing is proposed here."))),
     linearize: change.linearize ?? (() => Promise.resolve()),
     takeForwarded: () => null,
+    awaitsVerdictOf: () => false,
     receive: () => true,
     transferLeadership: change.transferLeadership ?? (() => false),
     failover: () => false,

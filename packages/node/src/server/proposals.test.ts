@@ -3,74 +3,12 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { nodeId } from "@quorate/core";
-import type { NodeId } from "@quorate/core";
-import { expect, test } from "vitest";
-import { FakeClock } from "../shell/fake-clock.ts";
+import { describe, expect, test } from "vitest";
 import type { Addressed } from "./command-origin.ts";
-import { Proposals } from "./proposals.ts";
-import type { ForwardVerdict } from "./taken-lots.ts";
-
-const leader = nodeId("leader");
+import { leader, own, Rig, settled } from "./testing/proposals-rig.ts";
 
 setFlagsFromString("--expose-gc");
 const collect = runInNewContext("gc");
-
-class Rig {
-  readonly clock = new FakeClock();
-  leader: NodeId | null = leader;
-  wakes = 0;
-  readonly forwarded: {
-    readonly to: NodeId;
-    readonly commands: readonly Addressed<string>[];
-    readonly verdict: Pending;
-  }[] = [];
-  readonly proposals: Proposals<string, string>;
-
-  constructor({ pendingMax, lotBytes } = { pendingMax: 3, lotBytes: 1_000 }) {
-    this.proposals = new Proposals({
-      origin: "self/1",
-      clock: this.clock,
-      timeoutMs: 1_000,
-      pendingMax,
-      pendingBytesMax: 10 * lotBytes,
-      lotBytes,
-      unansweredBytesMax: 6_000,
-      retryMs: 10,
-      verdictMs: 100,
-      forward: (to, commands) => {
-        const verdict = withResolvers();
-        this.forwarded.push({ to, commands, verdict });
-        return verdict.promise;
-      },
-      wake: () => {
-        this.wakes += 1;
-      },
-      leader: () => this.leader,
-    });
-  }
-}
-
-type Verdict = ForwardVerdict | { readonly type: "unsent" };
-type Pending = {
-  readonly promise: Promise<Verdict>;
-  readonly resolve: (verdict: Verdict) => void;
-  readonly reject: (error: Error) => void;
-};
-
-function withResolvers(): Pending {
-  let resolve: (verdict: Verdict) => void = () => undefined;
-  let reject: (error: Error) => void = () => undefined;
-  const promise = new Promise<Verdict>((yes, no) => {
-    resolve = yes;
-    reject = no;
-  });
-  return { promise, resolve, reject };
-}
-
-const own = (number: number, command: string): Addressed<string> => ({ origin: "self/1", number, command });
-
-/** Waits until settled promises have been handled. */
-const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test("a leader hands over so much at once, of its own commands and of others, and the rest later", () => {
   const { proposals } = new Rig();
@@ -314,6 +252,91 @@ test("a refusal that comes just after the leader has changed reaches the sender,
   clock.advance(99);
   proposals.onRefused(commands, "transferring");
   expect(await taken).toEqual({ type: "refused", reason: "transferring" });
+});
+
+describe("after a change of the leader", () => {
+  /** A command that was forwarded, or given to the protocol. `outcomes` gets its result or its fault. */
+  function handedOver(isAccepting: boolean) {
+    const rig = new Rig();
+    const outcomes: string[] = [];
+    rig.proposals.propose("x").then(
+      (result) => outcomes.push(result),
+      ({ fault }) => outcomes.push(fault),
+    );
+    rig.proposals.gather(isAccepting);
+    const breakConnection = () => {
+      rig.forwarded[0]?.verdict.reject(new Error("closed"));
+      return settled();
+    };
+    return { rig, proposals: rig.proposals, outcomes, breakConnection };
+  }
+
+  test.each(["before", "after"])(
+    "a command whose connection broke %s it fails once this member has caught up, and is not sent again",
+    async (when) => {
+      const { rig, proposals, outcomes, breakConnection } = handedOver(false);
+      if (when === "before") await breakConnection();
+      await rig.catchUp();
+      proposals.onNewLeader();
+      if (when === "after") await breakConnection();
+      await settled();
+      expect(outcomes).toEqual([]);
+      await rig.catchUp();
+      expect(outcomes).toEqual(["timeout"]);
+      proposals.gather(false);
+      expect(rig.forwarded).toHaveLength(1);
+    },
+  );
+
+  test("a command that the new leader has gets its result", async () => {
+    const { rig, proposals, outcomes, breakConnection } = handedOver(false);
+    await breakConnection();
+    proposals.onNewLeader();
+    proposals.onApplied(own(1, "x"), "done");
+    await rig.catchUp();
+    expect(outcomes).toEqual(["done"]);
+  });
+
+  test("a command waits as long as the former leader may still refuse it", async () => {
+    const { rig, proposals, outcomes } = handedOver(false);
+    rig.leader = nodeId("next");
+    proposals.onNewLeader();
+    await rig.catchUp();
+    expect([proposals.awaitsVerdictOf(leader), proposals.awaitsVerdictOf(rig.leader)]).toEqual([true, false]);
+    rig.forwarded[0]?.verdict.resolve({ type: "refused", reason: "notLeader" });
+    await rig.catchUp();
+    expect(proposals.awaitsVerdictOf(leader)).toBe(false);
+    proposals.gather(false);
+    expect(rig.forwarded.map(({ to }) => to)).toEqual([leader, "next"]);
+    expect(outcomes).toEqual([]);
+  });
+
+  test("a replaced leader's own command fails once it has caught up", async () => {
+    const { rig, proposals, outcomes } = handedOver(true);
+    proposals.onNewLeader();
+    await rig.catchUp();
+    expect(outcomes).toEqual(["timeout"]);
+  });
+
+  test("a command that is refused in that time stays, also if it is handed over again", async () => {
+    const { rig, proposals, outcomes } = handedOver(true);
+    proposals.onNewLeader();
+    proposals.onRefused([own(1, "x")], "notLeader");
+    expect(proposals.gather(true)).toHaveLength(1);
+    await rig.catchUp();
+    expect(outcomes).toEqual([]);
+  });
+
+  test("a command keeps its timeout if this member can't catch up", async () => {
+    const { rig, proposals, outcomes } = handedOver(true);
+    proposals.onNewLeader();
+    rig.reads[0]?.reject(new Error("too many reads"));
+    await settled();
+    expect(outcomes).toEqual([]);
+    rig.clock.advance(1_000);
+    await settled();
+    expect(outcomes).toEqual(["timeout"]);
+  });
 });
 
 test("an empty list of commands counts as applied", async () => {

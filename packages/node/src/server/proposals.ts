@@ -2,8 +2,8 @@
  * Commands on their way into the order. A leading member gives them to the protocol, others send them to the leader.
  *
  * A command is handed over once. The protocol guarantees that refused commands were not delivered, so these are handed over
- * again. Without an answer, a command's result is unknown, and its client is told so after the timeout. So a command is never
- * applied twice, whatever happens to leaders and connections.
+ * again. Without an answer, a command's result is unknown, and its client is told so: after the timeout, or when the next leader
+ * turns out not to have it. So a command is never applied twice, whatever happens to leaders and connections.
  */
 
 import { sizeOf } from "@quorate/core";
@@ -21,8 +21,16 @@ type Pending<C extends Plain, R> = {
   readonly resolve: (result: R) => void;
   readonly reject: (error: MemberError) => void;
   readonly bytes: number;
-  /** Whether it was handed over and not refused since. */
-  isHanded: boolean;
+  /** Null unless it was handed over and not refused since. */
+  handed: Handed | null;
+};
+
+/** Shared by the commands of a lot. */
+type Handed = {
+  /** The number of leaders that this member had known by then. */
+  readonly leaders: number;
+  /** Whether another member may still send a verdict. */
+  awaitsVerdict: boolean;
 };
 
 export type ProposalsOptions<C extends Plain> = {
@@ -49,6 +57,8 @@ export type ProposalsOptions<C extends Plain> = {
   /** Called when there are commands to gather. */
   readonly wake: () => void;
   readonly leader: () => NodeId | null;
+  /** Resolves when this member has applied everything that is committed now. */
+  readonly linearize: () => Promise<void>;
 };
 
 /**
@@ -69,6 +79,10 @@ export class Proposals<C extends Plain, R> {
   #expiredBytes = 0;
   /** What the present leader has been sent and has not answered. */
   #unanswered: { readonly leader: NodeId; bytes: number } | null = null;
+  /** The receiver of each forwarded lot whose verdict may still come. */
+  readonly #receivers = new Map<Handed, NodeId>();
+  /** The number of leaders that this member has known. */
+  #leaders = 0;
   #number = 0;
   #isStopped = false;
   #cancelRetry: (() => void) | null = null;
@@ -100,7 +114,7 @@ export class Proposals<C extends Plain, R> {
       }
       this.#number += 1;
       const addressed = { origin: this.#options.origin, number: this.#number, command };
-      const pending: Pending<C, R> = { addressed, resolve, reject, bytes, isHanded: false };
+      const pending: Pending<C, R> = { addressed, resolve, reject, bytes, handed: null };
       this.#pendingBytes += bytes;
       this.#pending.set(this.#number, pending);
       this.#deadlines.add(this.#number);
@@ -158,6 +172,17 @@ export class Proposals<C extends Plain, R> {
     this.#taken.onLeaderChange();
   }
 
+  /** Another member leads now, or the same in another term. Not for protocols in which commands outlast their leader. */
+  onNewLeader(): void {
+    this.#leaders += 1;
+    this.#giveUpLost(this.#pending.all());
+  }
+
+  /** Whether `member` was sent commands, and may still send its verdict on them. */
+  awaitsVerdictOf(member: NodeId): boolean {
+    return [...this.#receivers.values()].includes(member);
+  }
+
   stop(): void {
     this.#isStopped = true;
     this.#taken.stop();
@@ -174,7 +199,7 @@ export class Proposals<C extends Plain, R> {
   #takeLot(): readonly Addressed<C>[] {
     const { lotBytes } = this.#options;
     this.#dropTimedOut();
-    const own = this.#takeOwnLot();
+    const own = this.#takeOwnLot({ leaders: this.#leaders, awaitsVerdict: false });
     const sizeOfLot = ({ commands }: Forwarded<C>): Size => ({ bytes: sizeOf(commands), count: commands.length });
     const forwarded = this.#forwarded.splice(0, fitting(this.#forwarded, sizeOfLot, lotBytes));
     for (const lot of forwarded) this.#taken.add(lot);
@@ -188,12 +213,12 @@ export class Proposals<C extends Plain, R> {
     this.#expiredBytes = 0;
   }
 
-  #takeOwnLot(): readonly Pending<C, R>[] {
+  #takeOwnLot(handed: Handed): readonly Pending<C, R>[] {
     const lot = this.#queue.splice(
       0,
       fitting(this.#queue, ({ bytes }) => ({ bytes, count: 1 }), this.#options.lotBytes),
     );
-    for (const pending of lot) pending.isHanded = true;
+    for (const pending of lot) pending.handed = handed;
     return lot;
   }
 
@@ -209,11 +234,13 @@ export class Proposals<C extends Plain, R> {
     if (this.#cancelRetry !== null || !hasRoom()) return;
     this.#dropTimedOut();
     while (this.#queue.length > 0 && hasRoom()) {
-      const lot = this.#takeOwnLot();
+      const handed = { leaders: this.#leaders, awaitsVerdict: true };
+      const lot = this.#takeOwnLot(handed);
       const bytes = lot.reduce((sum, pending) => sum + pending.bytes, 0);
       unanswered.bytes += bytes;
-      const commands = lot.map(({ addressed }) => addressed);
-      void this.#forwardTo(leader, commands).then(() => {
+      this.#receivers.set(handed, leader);
+      void this.#forwardTo(leader, lot, handed).then(() => {
+        this.#receivers.delete(handed);
         unanswered.bytes -= bytes;
         // Refused commands wait a while, and the others with them.
         if (this.#queue.length > 0 && this.#cancelRetry === null) this.#options.wake();
@@ -221,19 +248,42 @@ export class Proposals<C extends Plain, R> {
     }
   }
 
-  async #forwardTo(leader: NodeId, commands: readonly Addressed<C>[]): Promise<void> {
+  async #forwardTo(leader: NodeId, lot: readonly Pending<C, R>[], handed: Handed): Promise<void> {
+    const commands = lot.map(({ addressed }) => addressed);
     try {
       const verdict = await this.#options.forward(leader, commands);
       if (verdict.type === "applied") return;
       this.#handOverAgain(commands.flatMap(({ number }) => this.#pending.get(number) ?? []));
     } catch {
-      // The result is unknown: commands that are not applied here in time will time out.
+      handed.awaitsVerdict = false;
+      this.#giveUpLost(lot);
     }
+  }
+
+  /**
+   * A new leader commits what it has of earlier ones before it serves a read. Commands that are not applied by then hardly ever will
+   * be, so their clients need not wait for the timeout. The result is still unknown: it is not safe to hand them over again.
+   */
+  #giveUpLost(candidates: readonly Pending<C, R>[]): void {
+    const leaders = this.#leaders;
+    const isLost = ({ handed }: Pending<C, R>): boolean =>
+      handed !== null && !handed.awaitsVerdict && handed.leaders < leaders;
+    const lost = candidates.filter(isLost);
+    if (lost.length === 0) return;
+    this.#options.linearize().then(
+      () => {
+        // Some have been refused since, and are handed over again.
+        for (const { addressed } of lost.filter(isLost)) this.#giveUp(addressed.number);
+      },
+      () => {
+        // They have their timeout.
+      },
+    );
   }
 
   #handOverAgain(refused: readonly Pending<C, R>[]): void {
     if (refused.length === 0) return;
-    for (const pending of refused) pending.isHanded = false;
+    for (const pending of refused) pending.handed = null;
     this.#queue = [...refused, ...this.#queue];
     this.#cancelRetry ??= this.#options.clock.alarm(this.#options.clock.now() + this.#options.retryMs, () => {
       this.#cancelRetry = null;
@@ -250,9 +300,11 @@ export class Proposals<C extends Plain, R> {
     const pending = this.#remove(number);
     if (pending === null) return;
     // Without a leader, or while the disk hangs, nothing takes the queue: it would grow as long as clients try.
-    if (!pending.isHanded) this.#expiredBytes += pending.bytes;
+    if (pending.handed === null) this.#expiredBytes += pending.bytes;
     if (this.#expiredBytes > this.#pendingBytes) this.#dropTimedOut();
-    pending.reject(new MemberError(pending.isHanded || this.#options.leader() !== null ? "timeout" : "noLeader"));
+    pending.reject(
+      new MemberError(pending.handed !== null || this.#options.leader() !== null ? "timeout" : "noLeader"),
+    );
   }
 
   #remove(number: number): Pending<C, R> | null {

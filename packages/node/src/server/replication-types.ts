@@ -56,6 +56,8 @@ export type Replication = {
   linearize(): Promise<void>;
   /** Accepts another member's commands. Returns null if they are invalid. */
   takeForwarded(commands: readonly Plain[]): Promise<ForwardVerdict> | null;
+  /** Whether `member` was sent commands, and may still answer that it has applied or refused them. */
+  awaitsVerdictOf(member: NodeId): boolean;
   /** Gives a peer's message to the protocol. Returns false if it is invalid. */
   receive(from: NodeId, message: Plain): boolean;
   /** Returns false if the protocol does not support it. */

@@ -86,6 +86,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   /** The last store that the listener was told of. */
   #told: StoreState;
   #view: ProtocolView;
+  /** Of the last view that had a leader. */
+  #lastLed: Pick<ProtocolView, "leader" | "term"> | null = null;
   #onReady = (): void => undefined;
 
   constructor({ durable, ...options }: ReplicationOptions<S>) {
@@ -105,6 +107,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       verdictMs: setup.electionMs / 2,
       forward: options.forward,
       leader: () => this.#knownLeader(),
+      linearize: () => this.linearize(),
     });
     const lostMs = setup.electionMs / 2;
     this.#reads = new LinearizableReads({ ...common, lostMs, hasLeader: () => this.#knownLeader() !== null });
@@ -199,6 +202,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       observer: options.observer,
     });
     this.#view = runnable.view(this.#config, stateOf(this.#shell.state));
+    this.#lastLed = this.#view.leader === null ? null : this.#view;
     this.#told = this.store;
     this.#hasMembers = membersOf(this.store).length > 0;
     this.#logged = { end: this.#view.lastIndex, addresses: this.#addressesIn(durable) };
@@ -239,6 +243,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   takeForwarded(commands: readonly Plain[]): Promise<ForwardVerdict> | null {
     const read = commands.filter((command) => machine.isCommand(command));
     return read.length === commands.length ? this.#proposals.takeForwarded(read) : null;
+  }
+
+  awaitsVerdictOf(member: NodeId): boolean {
+    return this.#proposals.awaitsVerdictOf(member);
   }
 
   receive(from: NodeId, message: Plain): boolean {
@@ -518,11 +526,19 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     if (before.leader !== this.#view.leader || before.term !== this.#view.term) {
       this.#proposals.onLeaderChange();
       this.#reads.onLeaderChange();
-      if (this.#view.leader !== null) this.#shell.wake();
+      if (this.#view.leader !== null) this.#onLed(this.#view);
     }
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
     else this.#onSlice();
+  }
+
+  #onLed({ leader, term }: ProtocolView): void {
+    this.#shell.wake();
+    // A leader that was silent for a while has not lost any commands.
+    const isNew = this.#lastLed?.leader !== leader || this.#lastLed.term !== term;
+    this.#lastLed = { leader, term };
+    if (isNew && this.#options.runnable.acceptsAnywhere !== true) this.#proposals.onNewLeader();
   }
 
   /** Called after each slice of applied outputs. */

@@ -36,6 +36,8 @@ export class Rig {
   looks = 0;
   clientUrls: readonly string[] | null = [`http://${A}:2`];
   connected: readonly MemberId[] = [B, C];
+  /** The member whose verdict on commands may still come. */
+  awaited: MemberId | null = null;
   areActive = true;
   movesLeadership = true;
   logged: Replication["loggedAddresses"] = new Map();
@@ -61,6 +63,7 @@ export class Rig {
       propose: () => Promise.reject(new Error("membership uses its own function for proposals")),
       linearize: () => Promise.resolve(),
       takeForwarded: () => null,
+      awaitsVerdictOf: (member) => rig().awaited === member,
       receive: () => true,
       transferLeadership: (to) => rig().movesLeadership && rig().note(`transfer to ${to}`),
       failover: () => false,

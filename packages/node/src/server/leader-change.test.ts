@@ -1,0 +1,157 @@
+/** What happens to commands when the leader changes: three replicated stores, with a network and a clock that the test controls. */
+
+import { nodeId } from "@quorate/core";
+import type { NodeId, Signature } from "@quorate/core";
+import { afterEach, expect, test } from "vitest";
+import type { Runnable } from "../protocols/index.ts";
+import { loadProtocol } from "../protocols/load.ts";
+import { FakeClock } from "../shell/fake-clock.ts";
+import { revisionOf } from "../store/index.ts";
+import { ReplicatedStore } from "./replication.ts";
+import type { Replication } from "./replication-types.ts";
+import { QUIET_LISTENER } from "./testing/quiet-listener.ts";
+import { CHANGED_BYTES, IDLE, put, setup, turn } from "./testing/replication-rig.ts";
+
+const voters = ["00000000000000a1", "00000000000000b2", "00000000000000c3"].map(nodeId);
+/** The time that a message takes. */
+const STEP_MS = 20;
+
+class Cluster {
+  readonly clock = new FakeClock();
+  readonly stores = new Map<NodeId, Replication>();
+  /** The members that neither send nor receive. */
+  readonly cutOff = new Set<NodeId>();
+  /** Ends the connections on which forwarded commands are unanswered. */
+  readonly breaks: (() => void)[] = [];
+  readonly outcomes: string[] = [];
+  #onTheWay: (() => void)[] = [];
+
+  add<S extends Signature>(runnable: Runnable<S>, self: NodeId): void {
+    const own = { ...setup, self, voters };
+    const store = new ReplicatedStore<S>({
+      ...IDLE,
+      runnable,
+      protocol: runnable.protocol,
+      setup: own,
+      origin: self,
+      durable: runnable.protocol.initial(runnable.config(own)),
+      write: () => Promise.resolve(),
+      send: (to, message) => this.#carry(self, to, () => this.at(to).receive(self, message)),
+      forward: (to, commands) =>
+        new Promise((resolve, reject) => {
+          this.breaks.push(() => reject(new Error("closed")));
+          this.#carry(self, to, async () => {
+            const verdict = await this.at(to).takeForwarded(commands)?.catch(reject);
+            if (verdict !== undefined) this.#carry(to, self, () => resolve(verdict));
+          });
+        }),
+      compaction: { commands: 10_000, bytes: 1_000_000, kept: 0.1, changedBytes: CHANGED_BYTES },
+      random: () => voters.indexOf(self) / voters.length,
+      clock: this.clock,
+      listener: QUIET_LISTENER,
+    });
+    this.stores.set(self, store);
+    store.begin();
+  }
+
+  at(node: NodeId): Replication {
+    return this.stores.get(node) ?? expect.fail(`${node} is not a member`);
+  }
+
+  write(node: NodeId): void {
+    this.at(node)
+      .propose(put("key"))
+      .then(
+        () => this.outcomes.push("done"),
+        ({ fault }) => this.outcomes.push(fault),
+      );
+  }
+
+  async pass(ms: number, onStep = () => {}): Promise<void> {
+    for (let passed = 0; passed < ms; passed += STEP_MS) {
+      onStep();
+      await turn();
+      this.clock.advance(STEP_MS);
+      for (const arrive of this.#onTheWay.splice(0)) arrive();
+      await turn();
+    }
+  }
+
+  #carry(from: NodeId, to: NodeId, arrive: () => unknown): void {
+    if (!this.cutOff.has(from) && !this.cutOff.has(to)) this.#onTheWay.push(arrive);
+  }
+}
+
+let cluster: Cluster;
+
+afterEach(() => {
+  for (const store of cluster.stores.values()) store.stop();
+});
+
+/** Starts the cluster, and returns its leader and the others. */
+async function start(protocol: string) {
+  cluster = new Cluster();
+  const use = (await loadProtocol(protocol)) ?? expect.fail(`${protocol} is unknown`);
+  use((runnable) => voters.forEach((self) => cluster.add(runnable, self)));
+  await cluster.pass(3 * setup.electionMs);
+  const leader = voters.find((node) => cluster.at(node).view.leader === node) ?? expect.fail("no leader");
+  const [next = leader, other = leader] = voters.filter((node) => node !== leader);
+  return { leader, next, other };
+}
+
+const electing = ["raft", "multi-paxos", "viewstamped-replication", "zab"];
+
+test.each(electing)("%s: a write that was sent to a lost leader fails once the next one serves", async (protocol) => {
+  const { leader, next, other } = await start(protocol);
+  cluster.cutOff.add(leader);
+  for (const node of [next, other]) cluster.write(node);
+  await cluster.pass(STEP_MS);
+  for (const end of cluster.breaks) end();
+  await cluster.pass(setup.electionMs / 2);
+  expect(cluster.outcomes).toEqual([]);
+  await cluster.pass(3 * setup.electionMs);
+  expect(cluster.outcomes).toEqual(["timeout", "timeout"]);
+  expect(revisionOf(cluster.at(next).store)).toBe(1);
+});
+
+test.each(electing)("%s: a write that the lost leader has passed on succeeds", async (protocol) => {
+  const { leader, other } = await start(protocol);
+  cluster.write(other);
+  // It arrives, and the leader sends its entry.
+  await cluster.pass(STEP_MS);
+  cluster.cutOff.add(leader);
+  for (const end of cluster.breaks) end();
+  await cluster.pass(4 * setup.electionMs);
+  expect(cluster.outcomes).toEqual(["done"]);
+});
+
+test.each(electing)("%s: the write of a leader that was cut off fails once that is back", async (protocol) => {
+  const { leader } = await start(protocol);
+  cluster.cutOff.add(leader);
+  cluster.write(leader);
+  await cluster.pass(4 * setup.electionMs);
+  cluster.cutOff.clear();
+  for (const store of cluster.stores.values()) store.reportLoss(leader);
+  await cluster.pass(3 * setup.electionMs);
+  expect(cluster.outcomes).toEqual(["timeout"]);
+});
+
+test("paxos-rounds: writes outlast the coordinator, also those that its successor decides late", async () => {
+  const { leader, next, other } = await start("paxos-rounds");
+  cluster.cutOff.add(leader);
+  await cluster.pass(80 * STEP_MS, () => [next, other].forEach((node) => cluster.write(node)));
+  await cluster.pass(setup.electionMs);
+  expect(cluster.outcomes).toEqual(Array(160).fill("done"));
+});
+
+test.each([...electing, "fixed-leader"])("%s: each write during a handover is applied once", async (protocol) => {
+  const { leader, next } = await start(protocol);
+  const writeAtAll = () => voters.forEach((node) => cluster.write(node));
+  await cluster.pass(10 * STEP_MS, writeAtAll);
+  expect(cluster.at(leader).transferLeadership(next)).toBe(true);
+  await cluster.pass(30 * STEP_MS, writeAtAll);
+  await cluster.pass(setup.electionMs);
+  expect(cluster.at(leader).view.leader).toBe(next);
+  expect(cluster.outcomes).toEqual(Array(120).fill("done"));
+  expect(revisionOf(cluster.at(leader).store)).toBe(1 + 120);
+});
