@@ -146,6 +146,9 @@ export function onSnapshotChunk<C extends Signature>(
     ...outputsOf<C>(context.config.self, durable.lives, index, entries),
   ];
   const position = positionAfter(about.position, entries);
-  const restored = { durable: { ...durable, log, snapshot }, volatile: { ...volatile, position, ahead: null } };
+  const restored = {
+    durable: { ...durable, log, snapshot },
+    volatile: { ...volatile, position, waited: 0, ahead: null },
+  };
   return andThen(enterRound(context, restored, next, outputs), (entered) => askFor(context, entered, from, latest));
 }

@@ -77,11 +77,15 @@ export function deliver<C extends Signature>(
   const outputs = outputsOf<C>(context.config.self, durable.lives, lastIndex(durable.log), entries);
   const position = positionAfter(volatile.position, entries);
   const isReplaced = position.coordinator.since !== volatile.position.coordinator.since;
+  // The round may have decided what a lost coordinator had proposed, so that this node's claim to the role needs another one.
+  const isTakingOver =
+    !isReplaced && volatile.hasProposed && isGone(context.config, volatile, position.coordinator.node);
   const delivered: RoundsState<C> = {
     durable: { ...durable, log: append(durable.log, entries) },
     volatile: {
       ...volatile,
       position,
+      waited: isTakingOver ? volatile.waited : 0,
       // A new coordinator may lack this node's messages, so the next heartbeat repeats them.
       sinceSpread: isReplaced ? context.config.resendAfterHeartbeats : volatile.sinceSpread,
       ahead: canWait(context, state) ? durable : null,
@@ -103,8 +107,6 @@ export function enterRound<C extends Signature>(
   const { consensus, config } = context;
   const initial = consensus.initial(config.consensus);
   const begun = consensus.start(config.consensus, initial);
-  // The round may have decided what a lost coordinator had proposed, so that this node's claim to the role needs another one.
-  const isTakingOver = volatile.hasProposed && isGone(config, volatile, volatile.position.coordinator.node);
   const entered: RoundsState<C> = {
     durable: { ...durable, instance: { round: next, state: initial } },
     volatile: {
@@ -113,7 +115,6 @@ export function enterRound<C extends Signature>(
       timers: [],
       hasProposed: false,
       undelivered: stillUndelivered(volatile.undelivered, volatile.position),
-      waited: isTakingOver ? volatile.waited : 0,
       catchUp: null,
     },
   };

@@ -208,6 +208,13 @@ describe("the coordinator", () => {
     expect(effectsOf(gone, HEARTBEAT, HEARTBEAT, from(a, alive(1)))).toEqual([]);
   });
 
+  test("that is new gets its time, also from a node that has not heard it yet", () => {
+    const config = { ...configOf(b), goneAfterHeartbeats: 1 };
+    const inputs = [HEARTBEAT, HEARTBEAT, decided(1, claim(c, 1))];
+    const { volatile } = inputs.reduce((before, input) => rounds.step(config, before, input).state, started());
+    expect(volatile).toMatchObject({ waited: 0, hasProposed: false });
+  });
+
   test("that is heard is not replaced, unless messages wait all the same", () => {
     expect(after(started(), b, HEARTBEAT, from(a, alive(1))).state.volatile.waited).toBe(0);
     expect(after(started(), b, broadcast("x"), HEARTBEAT, from(a, alive(1))).state.volatile.waited).toBe(1);
