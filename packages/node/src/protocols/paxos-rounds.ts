@@ -77,6 +77,8 @@ export const paxosRoundsRunnable: Runnable<Rounds<Paxos>> = {
   // A message of the next round that overtakes the last ones of this round would be ignored.
   isInOrder: ({ type }) => type === "consensus" || type === "messages",
 
+  isEarly: (message, state) => message.type === "consensus" && message.round > latestDurable(state).instance.round,
+
   view(config, state) {
     const last = log.lastIndex(latestDurable(state).log);
     return {

@@ -67,6 +67,8 @@ export type Runnable<S extends Signature> = {
   readonly acceptsAnywhere?: true;
   /** Whether a message is one of many that should arrive in the order of sending. Others may overtake each other. */
   isInOrder(message: S["message"]): boolean;
+  /** Whether the protocol would drop a message now, but can use it soon. Without this function, no message waits. */
+  isEarly?(message: S["message"], state: State<S>): boolean;
   /**
    * Whether two messages are answers with the same content, so that one of them is enough. Without this function, every answer is
    * sent.

@@ -1,4 +1,4 @@
-/** What happens to commands when the leader changes: three replicated stores, with a network and a clock that the test controls. */
+/** What happens to commands when the leader changes or a member is lost: three replicated stores, with a network and a clock that the test controls. */
 
 import { nodeId } from "@quorate/core";
 import type { NodeId, Signature } from "@quorate/core";
@@ -136,12 +136,49 @@ test.each(electing)("%s: the write of a leader that was cut off fails once that 
   expect(cluster.outcomes).toEqual(["timeout"]);
 });
 
+test("fixed-leader: a write outlasts a time without a quorum", async () => {
+  const { leader } = await start("fixed-leader");
+  cluster.cutOff.add(leader);
+  cluster.write(leader);
+  await cluster.pass(4 * setup.electionMs);
+  expect(cluster.at(leader).view.leader).toBe(null);
+  cluster.cutOff.clear();
+  await cluster.pass(3 * setup.electionMs);
+  expect(cluster.outcomes).toEqual(["done"]);
+});
+
+test("a write keeps its timeout if its member finds the same leader again, since that may still have it", async () => {
+  const { leader, other } = await start("raft");
+  cluster.cutOff.add(other);
+  cluster.write(other);
+  await cluster.pass(3 * setup.electionMs);
+  expect(cluster.at(other).view.leader).toBe(null);
+  for (const end of cluster.breaks) end();
+  cluster.cutOff.clear();
+  await cluster.pass(setup.electionMs);
+  expect(cluster.at(other).view.leader).toBe(leader);
+  expect(cluster.outcomes).toEqual([]);
+});
+
 test("paxos-rounds: writes outlast the coordinator, also those that its successor decides late", async () => {
   const { leader, next, other } = await start("paxos-rounds");
   cluster.cutOff.add(leader);
   await cluster.pass(80 * STEP_MS, () => [next, other].forEach((node) => cluster.write(node)));
   await cluster.pass(setup.electionMs);
   expect(cluster.outcomes).toEqual(Array(160).fill("done"));
+});
+
+test("paxos-rounds: a member that has lagged votes again while writes go on, so that another one can be lost", async () => {
+  const { leader, next, other } = await start("paxos-rounds");
+  const write = () => cluster.write(leader);
+  cluster.cutOff.add(other);
+  await cluster.pass(5 * STEP_MS, write);
+  cluster.cutOff.clear();
+  await cluster.pass(20 * STEP_MS, write);
+  cluster.cutOff.add(next);
+  await cluster.pass(5 * STEP_MS, write);
+  await cluster.pass(setup.electionMs / 4);
+  expect(cluster.outcomes).toEqual(Array(30).fill("done"));
 });
 
 test.each([...electing, "fixed-leader"])("%s: each write during a handover is applied once", async (protocol) => {

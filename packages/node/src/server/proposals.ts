@@ -172,7 +172,7 @@ export class Proposals<C extends Plain, R> {
     this.#taken.onLeaderChange();
   }
 
-  /** Another member leads now, or the same in another term. Not for protocols in which commands outlast their leader. */
+  /** Another member leads now, or the same in another term. */
   onNewLeader(): void {
     this.#leaders += 1;
     this.#giveUpLost(this.#pending.all());

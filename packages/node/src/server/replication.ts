@@ -39,6 +39,7 @@ import type { AddressedMachine } from "./command-origin.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
+import { EarlyMessages } from "./early-messages.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
 import { once } from "./session-machine.ts";
@@ -74,6 +75,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #applier: Applier<AddressedStore>;
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
+  readonly #early: EarlyMessages<S["message"]>;
   readonly #outbox: Outbox<S["message"]>;
   readonly #sweeper = new Sweeper();
   readonly #committedMembers = new CommittedMembers();
@@ -118,6 +120,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       runnable.repeats?.(message, earlier) ?? false;
     // So every other heartbeat is answered at least.
     this.#repeated = new RepeatedAnswers(repeats, setup.heartbeatMs / 2, clock);
+    this.#early = new EarlyMessages(
+      (message) => runnable.isEarly?.(message, stateOf(this.#shell.state)) ?? false,
+      (from, message) => this.#shell.receive(from, message),
+    );
     const { electionMs } = setup;
     this.#saver = new StateSaver({
       storage,
@@ -254,7 +260,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const read = runnable.readMessage(message);
     if (read === null) return false;
     try {
-      this.#shell.receive(
+      this.#early.receive(
         from,
         runnable.withChunk(read, (chunk) => this.#arrive(chunk)),
       );
@@ -528,6 +534,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#reads.onLeaderChange();
       if (this.#view.leader !== null) this.#onLed(this.#view);
     }
+    this.#early.release();
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
     else this.#onSlice();
@@ -538,7 +545,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // A leader that was silent for a while has not lost any commands.
     const isNew = this.#lastLed?.leader !== leader || this.#lastLed.term !== term;
     this.#lastLed = { leader, term };
-    if (isNew && this.#options.runnable.acceptsAnywhere !== true) this.#proposals.onNewLeader();
+    if (isNew) this.#proposals.onNewLeader();
   }
 
   /** Called after each slice of applied outputs. */
