@@ -38,6 +38,7 @@ type Given = {
   readonly persistence: "synchronous" | "asynchronous" | "group-commit";
   readonly order: "none" | "fifo";
   readonly batch: number;
+  readonly silent: "awaited" | "gone";
   readonly claim: "safety" | "progress";
 };
 
@@ -64,6 +65,7 @@ export default spec({
     order: choice("whether links keep the order of messages", ["none", "fifo"]),
     claim: choice("whether every command is also claimed to be delivered in the end", ["safety", "progress"]),
     batch: integer("messages of each node in a proposal, at most", { min: 1, max: 4, default: 4 }),
+    silent: choice("what a node is to another that has missed its heartbeat", ["awaited", "gone"]),
   },
   build: (given) => {
     const nodes = Array.from({ length: given.nodes }, (_, index) => nodeId(`n${index + 1}`));
@@ -108,7 +110,8 @@ function ordering<C extends Signature>(
   return cluster<Rounds<C>, Histories>({
     nodes: Object.fromEntries(
       nodes.map((self) => {
-        const limits = { silentHeartbeats: 1, messagesPerRoundMax: given.batch };
+        const gone = given.silent === "gone" ? { goneAfterHeartbeats: 1, resendAfterHeartbeats: 2 } : {};
+        const limits = { silentHeartbeats: 1, messagesPerRoundMax: given.batch, ...gone };
         return [self, { protocol, config: roundsConfig({ self, nodes, consensus: configOf(self), ...limits }) }];
       }),
     ),

@@ -78,6 +78,13 @@ describe("a node that was away", () => {
       expect(onHearingC(2, from(a, chunk), HEARTBEAT, HEARTBEAT)).toEqual([]);
     });
 
+    test("does not ask twice at once after a start, when it has not had any heartbeat yet", () => {
+      const config = roundsConfig({ ...options, goneAfterHeartbeats: 2 });
+      const { state } = rounds.step(config, started(), decided(3));
+      expect(state.volatile.catchUp?.node).toBe(a);
+      expect(rounds.step(config, state, from(c, alive(3, 3))).effects).toEqual([]);
+    });
+
     test("refuses a number that missing heartbeats never reach", () => {
       expect(() => onHearingC(5)).toThrow("at most silentHeartbeats, which is 4");
       expect(() => onHearingC(0)).toThrow("goneAfterHeartbeats is 0");

@@ -22,8 +22,9 @@ export type RoundsOptions<K> = {
    */
   readonly resendAfterHeartbeats?: number;
   /**
-   * A node counts as gone if this many of its heartbeats are missing; at most `silentHeartbeats`. Its answer with decisions is no
-   * longer awaited, and if it is the coordinator, its successor waits only once. By default no node counts as gone.
+   * A node counts as gone if this many of its heartbeats are missing; at most `silentHeartbeats`. Decisions that it was asked for are
+   * then asked from another node. If it is the coordinator, the node that takes over does not wait again after each round. By default no
+   * node counts as gone.
    */
   readonly goneAfterHeartbeats?: number;
 };
@@ -31,8 +32,8 @@ export type RoundsOptions<K> = {
 /**
  * The configuration of the node `self` for total order broadcast from consensus.
  *
- * @throws RangeError if `self` is not among the nodes, if a node is named twice, or if a number is not a positive safe integer
- *   within its limit
+ * @throws RangeError if `self` is not among the nodes, if a node is named twice, if a number is not a positive safe integer, or if
+ *   `goneAfterHeartbeats` is above `silentHeartbeats`
  */
 export function roundsConfig<K>(options: RoundsOptions<K>): RoundsConfig<K> {
   const { self, consensus, messagesPerRoundMax = 256, bytesPerRoundMax = null } = options;

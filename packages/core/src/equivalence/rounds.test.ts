@@ -208,6 +208,13 @@ describe("the coordinator", () => {
     expect(effectsOf(gone, HEARTBEAT, HEARTBEAT, from(a, alive(1)))).toEqual([]);
   });
 
+  test("that is gone gets the whole time after a round, from a node that has not proposed yet", () => {
+    const config = { ...configOf(b), goneAfterHeartbeats: 1 };
+    const inputs = [HEARTBEAT, decided(1, messagesOf(a, 1, "x"))];
+    const { volatile } = inputs.reduce((before, input) => rounds.step(config, before, input).state, started());
+    expect(volatile.waited).toBe(0);
+  });
+
   test("that is new gets its time, also from a node that has not heard it yet", () => {
     const config = { ...configOf(b), goneAfterHeartbeats: 1 };
     const inputs = [HEARTBEAT, HEARTBEAT, decided(1, claim(c, 1))];
