@@ -1,7 +1,7 @@
 /** What happens to commands when the leader changes or a member is lost: three replicated stores, with a network and a clock that the test controls. */
 
 import { nodeId } from "@quorate/core";
-import type { NodeId, Signature } from "@quorate/core";
+import type { NodeId, Plain, Signature } from "@quorate/core";
 import { afterEach, expect, test } from "vitest";
 import type { Runnable } from "../protocols/index.ts";
 import { loadProtocol } from "../protocols/load.ts";
@@ -24,6 +24,7 @@ class Cluster {
   /** Ends the connections on which forwarded commands are unanswered. */
   readonly breaks: (() => void)[] = [];
   readonly outcomes: string[] = [];
+  isLost = (_to: NodeId, _message: Plain) => false;
   #onTheWay: (() => void)[] = [];
 
   add<S extends Signature>(runnable: Runnable<S>, self: NodeId): void {
@@ -36,7 +37,8 @@ class Cluster {
       origin: self,
       durable: runnable.protocol.initial(runnable.config(own)),
       write: () => Promise.resolve(),
-      send: (to, message) => this.#carry(self, to, () => this.at(to).receive(self, message)),
+      send: (to, message) =>
+        this.#carry(self, to, () => this.isLost(to, message) || this.at(to).receive(self, message)),
       forward: (to, commands) =>
         new Promise((resolve, reject) => {
           this.breaks.push(() => reject(new Error("closed")));
@@ -106,8 +108,10 @@ test.each(electing)("%s: a write that was sent to a lost leader fails once the n
   cluster.cutOff.add(leader);
   for (const node of [next, other]) cluster.write(node);
   await cluster.pass(STEP_MS);
+  expect(cluster.at(next).awaitsVerdictOf(leader)).toBe(true);
   for (const end of cluster.breaks) end();
   await cluster.pass(setup.electionMs / 2);
+  expect(cluster.at(next).awaitsVerdictOf(leader)).toBe(false);
   expect(cluster.outcomes).toEqual([]);
   await cluster.pass(3 * setup.electionMs);
   expect(cluster.outcomes).toEqual(["timeout", "timeout"]);
@@ -133,6 +137,22 @@ test.each(electing)("%s: the write of a leader that was cut off fails once that 
   cluster.cutOff.clear();
   for (const store of cluster.stores.values()) store.reportLoss(leader);
   await cluster.pass(3 * setup.electionMs);
+  expect(cluster.outcomes).toEqual(["timeout"]);
+});
+
+test("a write that was lost fails once the same member leads in a later term", async () => {
+  const { leader, next, other } = await start("raft");
+  cluster.cutOff.add(other);
+  cluster.write(other);
+  await cluster.pass(STEP_MS);
+  for (const end of cluster.breaks) end();
+  cluster.at(leader).transferLeadership(next);
+  await cluster.pass(setup.electionMs / 4);
+  cluster.at(next).transferLeadership(leader);
+  await cluster.pass(setup.electionMs / 4);
+  cluster.cutOff.clear();
+  await cluster.pass(3 * setup.electionMs);
+  expect(cluster.at(other).view.leader).toBe(leader);
   expect(cluster.outcomes).toEqual(["timeout"]);
 });
 
@@ -166,6 +186,19 @@ test("paxos-rounds: writes outlast the coordinator, also those that its successo
   await cluster.pass(80 * STEP_MS, () => [next, other].forEach((node) => cluster.write(node)));
   await cluster.pass(setup.electionMs);
   expect(cluster.outcomes).toEqual(Array(160).fill("done"));
+});
+
+test("paxos-rounds: a coordinator that is lost during a round costs one timeout", async () => {
+  const { leader, next, other } = await start("paxos-rounds");
+  // One other member accepts its proposal, and no vote arrives.
+  cluster.isLost = (to, message) => to === other || JSON.stringify(message).includes('"voted"');
+  cluster.write(leader);
+  await cluster.pass(2 * STEP_MS);
+  cluster.cutOff.add(leader);
+  cluster.isLost = () => false;
+  cluster.write(next);
+  await cluster.pass(1.5 * setup.electionMs);
+  expect(cluster.outcomes).toEqual(["done"]);
 });
 
 test("paxos-rounds: a member that has lagged votes again while writes go on, so that another one can be lost", async () => {

@@ -71,6 +71,9 @@ export class Member implements Backend {
   readonly #appliedListeners = new Set<(store: StoreState) => void>();
   readonly #leaderListeners = new Set<(leader: MemberId | null) => void>();
   #leadership: { readonly leader: NodeId | null; readonly term: number } = { leader: null, term: 0 };
+  #hasLed = false;
+  /** The wait of a removed member for those that still take it for the leader. */
+  #leaving: Promise<void> | null = null;
 
   constructor(options: MemberOptions) {
     this.#options = options;
@@ -142,6 +145,7 @@ export class Member implements Backend {
         return options.peers.ask(to, { type: "addresses", peerUrls } satisfies Question, options.requestTimeoutMs);
       },
       mayChange: (change) => this.#changes.ask(change),
+      onFailure: (removal) => this.#leave(removal),
     });
     this.#replication = options.replicate(this.#listener(), (leader, commands) => {
       return forwardTo(options.peers, leader, commands, options.requestTimeoutMs);
@@ -355,9 +359,7 @@ export class Member implements Backend {
   async retire(): Promise<void> {
     const hasLed = this.#isLeader();
     await this.#membership.retire();
-    const { peers, clock, electionMs } = this.#options;
-    if (hasLed && !this.#isLeader())
-      await untilOthersKnow({ self: this.#self, peers, clock, timeoutMs: electionMs / 4 });
+    if (hasLed && !this.#isLeader()) await this.#untilOthersKnow(this.#options.electionMs / 4);
   }
 
   stop(): void {
@@ -427,6 +429,18 @@ export class Member implements Backend {
     };
   }
 
+  /** A quorum can complete the removal of a leader before a distant member has heard of its successor. */
+  #leave(removal: unknown): void {
+    const { electionMs, onFailure } = this.#options;
+    if (this.#hasLed) this.#leaving ??= this.#untilOthersKnow(electionMs).then(() => onFailure(removal));
+    else onFailure(removal);
+  }
+
+  #untilOthersKnow(timeoutMs: number): Promise<void> {
+    const { peers, clock } = this.#options;
+    return untilOthersKnow({ self: this.#self, peers, clock, timeoutMs });
+  }
+
   #isLeader(): boolean {
     return this.#replication.view.leader === this.#self;
   }
@@ -435,6 +449,7 @@ export class Member implements Backend {
     const before = this.#leadership;
     if (before.leader === leader && before.term === term) return;
     this.#leadership = { leader, term };
+    this.#hasLed ||= leader === this.#self;
     if (leader === this.#self) this.#lessor.onElected(term);
     else this.#lessor.onDeposed();
     if (before.leader === leader) return;
