@@ -72,8 +72,8 @@ export class Member implements Backend {
   readonly #leaderListeners = new Set<(leader: MemberId | null) => void>();
   #leadership: { readonly leader: NodeId | null; readonly term: number } = { leader: null, term: 0 };
   #hasLed = false;
-  /** The wait of a removed member for those that still take it for the leader. */
-  #leaving: Promise<void> | null = null;
+  /** Whether this removed member waits for those that still take it for the leader. */
+  #isLeaving = false;
 
   constructor(options: MemberOptions) {
     this.#options = options;
@@ -432,8 +432,10 @@ export class Member implements Backend {
   /** A quorum can complete the removal of a leader before a distant member has heard of its successor. */
   #leave(removal: unknown): void {
     const { electionMs, onFailure } = this.#options;
-    if (this.#hasLed) this.#leaving ??= this.#untilOthersKnow(electionMs).then(() => onFailure(removal));
-    else onFailure(removal);
+    if (!this.#hasLed) return onFailure(removal);
+    if (this.#isLeaving) return;
+    this.#isLeaving = true;
+    void this.#untilOthersKnow(electionMs).then(() => onFailure(removal));
   }
 
   #untilOthersKnow(timeoutMs: number): Promise<void> {
