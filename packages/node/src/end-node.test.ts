@@ -1,21 +1,25 @@
 import { afterEach, expect, test, vi } from "vitest";
+import type { Api } from "./api/index.ts";
 import { endNode } from "./end-node.ts";
+import { RemovedError } from "./server/removed.ts";
 
 afterEach(() => vi.useRealTimers());
 
 function ending(saveAtStop: () => Promise<void>, error: Error | null = null) {
   const [close, warn] = [vi.fn(() => Promise.resolve()), vi.fn()];
+  const steps: string[] = [];
+  const step = (name: string) => async () => void steps.push(await Promise.resolve(name));
   const ended = endNode({
     error,
-    member: { retire: () => Promise.resolve(), stop: () => undefined, saveAtStop },
-    api: null,
+    member: { retire: step("retire"), afterRemoval: step("wait"), stop: () => void steps.push("stop"), saveAtStop },
+    api: { close: step("close the API") } as Api,
     peers: { close: () => Promise.resolve() },
     storage: { close },
     recording: null,
     log: { debug: vi.fn(), info: vi.fn(), warn },
     onFlush: () => undefined,
   });
-  return { ended, close, warn };
+  return { ended, close, warn, steps };
 }
 
 test("a stop gives up saving the state after five seconds, and closes the storage as usual", async () => {
@@ -40,6 +44,16 @@ test("a last save that fails is only a warning", async () => {
   const { ended, warn } = ending(() => Promise.reject(new Error("full")));
   expect(await ended).toBe("stopped");
   expect(warn).toHaveBeenCalledWith({ reason: "full" }, "saving the state has failed");
+});
+
+test.each([
+  ["is stopped", null, ["retire", "close the API", "stop"]],
+  ["has failed", new Error("damaged"), ["close the API", "stop"]],
+  ["was removed", new RemovedError("00000000000000a1"), ["close the API", "wait", "stop"]],
+])("the steps of a member that %s", async (_, error, expected) => {
+  const { ended, steps } = ending(() => Promise.resolve(), error);
+  await ended;
+  expect(steps).toEqual(expected);
 });
 
 test("a member that has failed saves nothing", async () => {

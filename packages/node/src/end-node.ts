@@ -4,6 +4,7 @@ import type { Api } from "./api/index.ts";
 import { endAll, endInTime } from "./shutdown.ts";
 import type { PeerLog, Peers } from "./peers/index.ts";
 import type { Member } from "./server/member.ts";
+import { RemovedError } from "./server/removed.ts";
 
 /** `hung` if the disk does not answer: then everything else is closed. */
 export type NodeEnd = "stopped" | "hung";
@@ -16,7 +17,7 @@ const LAST_SAVE_MS = 5_000;
 
 type Running = {
   readonly error: Error | null;
-  readonly member: Pick<Member, "retire" | "stop" | "saveAtStop"> | null;
+  readonly member: Pick<Member, "retire" | "afterRemoval" | "stop" | "saveAtStop"> | null;
   readonly api: Api | null;
   readonly peers: Pick<Peers, "close">;
   readonly storage: { close(): Promise<void> };
@@ -42,6 +43,10 @@ export async function endNode({
     [
       ["handing leadership over", async () => (error === null ? await member?.retire() : undefined)],
       ["closing the client API", async () => await api?.close()],
+      [
+        "refusing forwarded writes",
+        async () => (error instanceof RemovedError ? await member?.afterRemoval() : undefined),
+      ],
       ["stopping the member", () => member?.stop()],
       ["closing the connections to peers", () => peers.close()],
     ],

@@ -154,49 +154,17 @@ test("a stopping member asks the others for their leader only if it has handed l
   expect(ask.mock.calls).toEqual([[leader, { type: "leader" }, 25]]);
 });
 
-test.each([true, false])(
-  "a removed member waits until the others know the new leader if it has led: %s",
-  async (hasLed) => {
-    const self = nodeId("00000000000000a1");
-    const members = [self, leader].map((id) => ({
-      id,
-      name: id,
-      peerUrls: [`http://${id}:1`],
-      clientUrls: [],
-      isLearner: false,
-    }));
-    const store = after({ type: "membersInit", members }, { type: "memberRemove", id: self });
-    const view = {
-      leader,
-      term: 2,
-      commitIndex: 0,
-      lastIndex: 0,
-      voters: [self, leader],
-      learners: [],
-      isSettled: false,
-    };
-    const clock = new FakeClock();
-    const onFailure = vi.fn();
-    let believed = self;
-    const status = () => [{ peer: leader, isConnected: true } as PeerStatus];
-    const { listener } = follower(() => Promise.resolve(believed), {
-      view,
-      store,
-      clock,
-      status,
-      onFailure,
-      propose: done,
-    });
-    if (hasLed) listener?.onTurn({ ...view, leader: self, term: 1 }, false);
-    listener?.onTurn({ ...view, voters: [leader], isSettled: true }, false);
-    await setImmediate();
-    expect(onFailure).toHaveBeenCalledTimes(hasLed ? 0 : 1);
-    believed = leader;
-    clock.advance(10);
-    await setImmediate();
-    expect(onFailure).toHaveBeenCalledExactlyOnceWith(expect.objectContaining({ name: "RemovedError" }));
-  },
-);
+test("a removed member asks the others for their leader only if it has led", async () => {
+  const ask = vi.fn(() => Promise.resolve(leader));
+  const status = () => [{ peer: leader, isConnected: true } as PeerStatus];
+  const { member, listener } = follower(ask, { status, propose: done });
+  await member.afterRemoval();
+  expect(ask).not.toHaveBeenCalled();
+  listener?.onTurn({ ...member.view, leader: nodeId(member.memberId) }, false);
+  listener?.onTurn(member.view, false);
+  await member.afterRemoval();
+  expect(ask).toHaveBeenLastCalledWith(leader, { type: "leader" }, 100);
+});
 
 test("a program of the first release need not handle commands that can't be applied", () => {
   const { listener } = follower(() => Promise.reject(new Error("No member is asked.")));

@@ -72,8 +72,6 @@ export class Member implements Backend {
   readonly #leaderListeners = new Set<(leader: MemberId | null) => void>();
   #leadership: { readonly leader: NodeId | null; readonly term: number } = { leader: null, term: 0 };
   #hasLed = false;
-  /** Whether this removed member waits for those that still take it for the leader. */
-  #isLeaving = false;
 
   constructor(options: MemberOptions) {
     this.#options = options;
@@ -145,7 +143,6 @@ export class Member implements Backend {
         return options.peers.ask(to, { type: "addresses", peerUrls } satisfies Question, options.requestTimeoutMs);
       },
       mayChange: (change) => this.#changes.ask(change),
-      onFailure: (removal) => this.#leave(removal),
     });
     this.#replication = options.replicate(this.#listener(), (leader, commands) => {
       return forwardTo(options.peers, leader, commands, options.requestTimeoutMs);
@@ -362,6 +359,11 @@ export class Member implements Backend {
     if (hasLed && !this.#isLeader()) await this.#untilOthersKnow(this.#options.electionMs / 4);
   }
 
+  /** Call it before a removed member stops. A quorum can remove a leader before a distant member has heard of its successor. */
+  async afterRemoval(): Promise<void> {
+    if (this.#hasLed) await this.#untilOthersKnow(this.#options.electionMs);
+  }
+
   stop(): void {
     this.#lessor.stop();
     this.#leases.stop();
@@ -427,15 +429,6 @@ export class Member implements Backend {
         this.#options.onFailure(error);
       },
     };
-  }
-
-  /** A quorum can complete the removal of a leader before a distant member has heard of its successor. */
-  #leave(removal: unknown): void {
-    const { electionMs, onFailure } = this.#options;
-    if (!this.#hasLed) return onFailure(removal);
-    if (this.#isLeaving) return;
-    this.#isLeaving = true;
-    void this.#untilOthersKnow(electionMs).then(() => onFailure(removal));
   }
 
   #untilOthersKnow(timeoutMs: number): Promise<void> {
