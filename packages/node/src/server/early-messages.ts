@@ -7,7 +7,7 @@
 
 import type { NodeId } from "@quorate/core";
 
-/** Four rounds of three members, or two of seven. If more arrive, the protocol gets the oldest, and learns from it that it has to catch up. */
+/** Five rounds of three members, or two of seven. If more arrive, the protocol gets the oldest, and learns from it that it has to catch up. */
 export const HELD_MAX = 16;
 
 export class EarlyMessages<Message> {

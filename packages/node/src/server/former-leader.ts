@@ -1,6 +1,6 @@
 /**
  * A leader that has handed over stays until the others know that. Until then they send it commands, and if it stopped without
- * refusing these, they could not be repeated: their clients would wait for a timeout.
+ * refusing these, they could not be repeated: their clients would get an error.
  */
 
 import type { NodeId } from "@quorate/core";

@@ -354,9 +354,9 @@ export class Member implements Backend {
 
   /** Prepares for a stop: transfers leadership, and completes its own removal. Resolves when that has succeeded or failed. */
   async retire(): Promise<void> {
-    const hasLed = this.#isLeader();
+    const wasLeader = this.#isLeader();
     await this.#membership.retire();
-    if (hasLed && !this.#isLeader()) await this.#untilOthersKnow(this.#options.electionMs / 4);
+    if (wasLeader && !this.#isLeader()) await this.#untilOthersKnow(this.#options.electionMs / 4);
   }
 
   /** Call it before a removed member stops. A quorum can remove a leader before a distant member has heard of its successor. */

@@ -25,13 +25,8 @@ type Pending<C extends Plain, R> = {
   handed: Handed | null;
 };
 
-/** Shared by the commands of a lot. */
-type Handed = {
-  /** The number of leaders that this member had known by then. */
-  readonly leaders: number;
-  /** Whether another member may still send a verdict. */
-  awaitsVerdict: boolean;
-};
+/** One for each lot, with the number of leaders that this member had known when it handed the lot over. */
+type Handed = { readonly leaders: number };
 
 export type ProposalsOptions<C extends Plain> = {
   /** Identifies this life of this member; no other life of any member has the same origin. */
@@ -199,7 +194,7 @@ export class Proposals<C extends Plain, R> {
   #takeLot(): readonly Addressed<C>[] {
     const { lotBytes } = this.#options;
     this.#dropTimedOut();
-    const own = this.#takeOwnLot({ leaders: this.#leaders, awaitsVerdict: false });
+    const own = this.#takeOwnLot({ leaders: this.#leaders });
     const sizeOfLot = ({ commands }: Forwarded<C>): Size => ({ bytes: sizeOf(commands), count: commands.length });
     const forwarded = this.#forwarded.splice(0, fitting(this.#forwarded, sizeOfLot, lotBytes));
     for (const lot of forwarded) this.#taken.add(lot);
@@ -234,13 +229,11 @@ export class Proposals<C extends Plain, R> {
     if (this.#cancelRetry !== null || !hasRoom()) return;
     this.#dropTimedOut();
     while (this.#queue.length > 0 && hasRoom()) {
-      const handed = { leaders: this.#leaders, awaitsVerdict: true };
+      const handed = { leaders: this.#leaders };
       const lot = this.#takeOwnLot(handed);
       const bytes = lot.reduce((sum, pending) => sum + pending.bytes, 0);
       unanswered.bytes += bytes;
-      this.#receivers.set(handed, leader);
       void this.#forwardTo(leader, lot, handed).then(() => {
-        this.#receivers.delete(handed);
         unanswered.bytes -= bytes;
         // Refused commands wait a while, and the others with them.
         if (this.#queue.length > 0 && this.#cancelRetry === null) this.#options.wake();
@@ -250,14 +243,12 @@ export class Proposals<C extends Plain, R> {
 
   async #forwardTo(leader: NodeId, lot: readonly Pending<C, R>[], handed: Handed): Promise<void> {
     const commands = lot.map(({ addressed }) => addressed);
-    try {
-      const verdict = await this.#options.forward(leader, commands);
-      if (verdict.type === "applied") return;
+    this.#receivers.set(handed, leader);
+    const verdict = await this.#options.forward(leader, commands).catch(() => null);
+    this.#receivers.delete(handed);
+    if (verdict === null) this.#giveUpLost(lot);
+    else if (verdict.type !== "applied")
       this.#handOverAgain(commands.flatMap(({ number }) => this.#pending.get(number) ?? []));
-    } catch {
-      handed.awaitsVerdict = false;
-      this.#giveUpLost(lot);
-    }
   }
 
   /**
@@ -267,7 +258,7 @@ export class Proposals<C extends Plain, R> {
   #giveUpLost(candidates: readonly Pending<C, R>[]): void {
     const leaders = this.#leaders;
     const isLost = ({ handed }: Pending<C, R>): boolean =>
-      handed !== null && !handed.awaitsVerdict && handed.leaders < leaders;
+      handed !== null && !this.#receivers.has(handed) && handed.leaders < leaders;
     const lost = candidates.filter(isLost);
     if (lost.length === 0) return;
     this.#options.linearize().then(

@@ -208,7 +208,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       observer: options.observer,
     });
     this.#view = runnable.view(this.#config, stateOf(this.#shell.state));
-    this.#lastLed = this.#view.leader === null ? null : this.#view;
     this.#told = this.store;
     this.#hasMembers = membersOf(this.store).length > 0;
     this.#logged = { end: this.#view.lastIndex, addresses: this.#addressesIn(durable) };
