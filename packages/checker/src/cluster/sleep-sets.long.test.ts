@@ -297,9 +297,9 @@ test.each(["none", "fifo"] as const)(
           expect([engine.violated, engine.violatedAt]).toEqual([naive.violated, naive.violatedAt]);
         }
       }),
-      { numRuns: 40 },
+      { numRuns: 120 },
     );
-    expect(passedOver).toBeGreaterThan(100);
+    expect(passedOver).toBeGreaterThan(300);
   },
   300_000,
 );
