@@ -4,10 +4,10 @@ import { recordingSpec } from "@quorate/checker";
 import { paxos } from "@quorate/core";
 import type { Paxos } from "@quorate/core";
 import { totalOrderFromConsensus } from "@quorate/core/equivalence";
-import type { Rounds } from "@quorate/core/equivalence";
+import type { ReportLoss, Rounds } from "@quorate/core/equivalence";
 import { broadcastMonitors, orderMonitors } from "../shared/total-order-monitors.ts";
 
-export default recordingSpec<Rounds<Paxos>>({
+export default recordingSpec<Rounds<Paxos, ReportLoss>>({
   protocol: totalOrderFromConsensus(paxos),
   nodeSteps: {
     /** A node never goes back to an earlier round. */

@@ -3,6 +3,7 @@
 import { encode } from "@quorate/checker";
 import type { Observer } from "@quorate/checker";
 import type { Signature, TotalOrder } from "@quorate/core";
+import type { ReportLoss } from "@quorate/core/equivalence";
 
 export type ReadHistory = {
   /** The highest index that any node has delivered. */
@@ -13,7 +14,7 @@ export type ReadHistory = {
   readonly answered: { readonly [id: string]: number };
 };
 
-export function readObserver<S extends Signature & TotalOrder>(): Observer<S, ReadHistory> {
+export function readObserver<S extends Signature & TotalOrder<ReportLoss>>(): Observer<S, ReadHistory> {
   return {
     initial: { delivered: 0, asked: {}, answered: {} },
     observe(history, event) {

@@ -4,6 +4,7 @@ import { guardMutants } from "./guards.ts";
 const requests = "../../../packages/core/src/equivalence/requests.ts";
 const round = "../../../packages/core/src/equivalence/round.ts";
 const rounds = "../../../packages/core/src/equivalence/rounds.ts";
+const undelivered = "../../../packages/core/src/equivalence/undelivered.ts";
 const writes = "../../../packages/core/src/equivalence/writes.ts";
 
 export default mutants([
@@ -99,6 +100,16 @@ export default mutants([
     replace: `[...entriesOf(round, messagesIn(value) ?? []), ...entriesOf(round, messagesIn(value) ?? [])]`,
     parameters: {},
     property: "totalOrderBroadcast",
+  },
+  {
+    id: "same-numbers",
+    about: "After a loss, all portions of a node's messages are sent with the numbers of the first one.",
+    source: "packages/core/src/equivalence/README.md",
+    file: undelivered,
+    find: `first: messages.first + at`,
+    replace: `first: messages.first`,
+    parameters: { nodes: 2, commands: 0, others: 2, batch: 1, reports: 1 },
+    property: "integrity",
   },
   ...guardMutants,
 ]);

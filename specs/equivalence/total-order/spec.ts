@@ -8,7 +8,7 @@ import {
   roundsConfig,
   totalOrderFromConsensus,
 } from "@quorate/core/equivalence";
-import type { Rounds } from "@quorate/core/equivalence";
+import type { ReportLoss, Rounds } from "@quorate/core/equivalence";
 import { fixedLeader, fixedLeaderConfig } from "@quorate/core/fixed-leader";
 import { refinesTotalOrder } from "../../shared/refines-total-order.ts";
 import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
@@ -16,6 +16,8 @@ import type { TotalOrderHistory } from "../../shared/total-order.ts";
 import { arbiter } from "../shared/arbiter.ts";
 import { linearizableReads, readObserver } from "../shared/reads.ts";
 import type { ReadHistory } from "../shared/reads.ts";
+
+type Reporting<C extends Signature> = Rounds<C, ReportLoss>;
 
 interface Histories {
   readonly [name: string]: Plain;
@@ -34,6 +36,7 @@ type Given = {
   readonly retries: number;
   readonly crashes: number;
   readonly losses: number;
+  readonly reports: number;
   readonly duplications: number;
   readonly persistence: "synchronous" | "asynchronous" | "group-commit";
   readonly order: "none" | "fifo";
@@ -60,6 +63,11 @@ export default spec({
     retries: integer("timeouts of the consensus per run, at most", { min: 0, max: 3, default: 0 }),
     crashes: integer("crashes per run, at most; nodes restart from their disks", { min: 0, max: 2, default: 0 }),
     losses: integer("lost messages per run, at most", { min: 0, max: 3, default: 0 }),
+    reports: integer("losses that the transport of the first two nodes reports, each about the other one", {
+      min: 0,
+      max: 1,
+      default: 0,
+    }),
     duplications: integer("messages delivered twice per run, at most", { min: 0, max: 3, default: 0 }),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
     order: choice("whether links keep the order of messages", ["none", "fifo"]),
@@ -101,13 +109,13 @@ function ordering<C extends Signature>(
   nodes: readonly NodeId[],
   consensus: ConsensusProtocol<C>,
   configOf: (self: NodeId) => C["config"],
-  timeouts: { readonly [T in Rounds<C>["timer"]]?: Budget },
+  timeouts: { readonly [T in Reporting<C>["timer"]]?: Budget },
 ): Cluster {
-  type View = ClusterState<Rounds<C>, Histories>;
-  const protocol = totalOrderFromConsensus(consensus);
+  type View = ClusterState<Reporting<C>, Histories>;
+  const protocol = totalOrderFromConsensus<C, ReportLoss>(consensus);
   const [first = nodeId("n1"), second = first] = nodes;
   const commands = [...["x", "y", "z"].slice(0, given.commands), ...["u", "v"].slice(0, given.others)];
-  return cluster<Rounds<C>, Histories>({
+  return cluster<Reporting<C>, Histories>({
     nodes: Object.fromEntries(
       nodes.map((self) => {
         const gone = given.silent === "gone" ? { goneAfterHeartbeats: 1, resendAfterHeartbeats: 2 } : {};
@@ -124,8 +132,10 @@ function ordering<C extends Signature>(
       ...client("other", second, commands.slice(given.commands).map(broadcast)),
       ...client("reader", second, given.reads > 0 ? [{ type: "read", id: "r" }] : []),
       ...client("compactor", first, given.compactions > 0 ? [{ type: "compact", index: 1, chunks: ["s"] }] : []),
+      ...client("transport", first, given.reports > 0 ? [{ type: "reportLoss", node: second }] : []),
+      ...client("otherTransport", second, given.reports > 0 ? [{ type: "reportLoss", node: first }] : []),
     },
-    observers: { totalOrder: totalOrderObserver<Rounds<C>>(), reads: readObserver<Rounds<C>>() },
+    observers: { totalOrder: totalOrderObserver<Reporting<C>>(), reads: readObserver<Reporting<C>>() },
     always: { ...totalOrderAlways, linearizableReads },
     refines: refinesTotalOrder(nodes, commands),
     nodeSteps: {
@@ -169,21 +179,21 @@ function broadcast(command: string): TotalOrderRequest {
 function client<C extends Signature>(
   name: string,
   to: NodeId,
-  requests: readonly TotalOrderRequest[],
-): { readonly [name: string]: Client<Rounds<C>> } {
+  requests: readonly Reporting<C>["request"][],
+): { readonly [name: string]: Client<Reporting<C>> } {
   return requests.length === 0 ? {} : { [name]: { to: [to], requests } };
 }
 
 /** The round in which the present coordinator got the role, or 0. */
-function coordinatorSince<C extends Signature>(state: NodeView<Rounds<C>>["state"]): number {
+function coordinatorSince<C extends Signature>(state: NodeView<Reporting<C>>["state"]): number {
   return state?.volatile.position.coordinator.since ?? 0;
 }
 
-function roundOf<C extends Signature>({ state }: NodeView<Rounds<C>>): number {
+function roundOf<C extends Signature>({ state }: NodeView<Reporting<C>>): number {
   return state === null ? 0 : latestDurable(state).instance.round;
 }
 
-function hasSnapshot<C extends Signature>({ disk }: NodeView<Rounds<C>>): boolean {
+function hasSnapshot<C extends Signature>({ disk }: NodeView<Reporting<C>>): boolean {
   return disk.snapshot !== null;
 }
 

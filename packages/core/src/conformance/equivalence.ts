@@ -9,6 +9,7 @@ import type {
   FirstDelivery,
   FirstDeliveryMessage,
   Position,
+  ReportLoss,
   Rounds,
   RoundsMessage,
   RoundsOptions,
@@ -49,11 +50,12 @@ const content: fc.Arbitrary<Content> = fc.oneof(
   fc.record({ type: fc.constant("coordinate" as const), replaces: fc.nat(2) }),
 );
 
-function requests(): fc.Arbitrary<TotalOrderRequest> {
+function requests(nodes: readonly NodeId[]): fc.Arbitrary<TotalOrderRequest | ReportLoss> {
   return fc.oneof(
     { arbitrary: fc.record({ type: fc.constant("broadcast" as const), commands: values }), weight: 4 },
     { arbitrary: fc.record({ type: fc.constant("read" as const), id: value }), weight: 2 },
     { arbitrary: fc.record({ type: fc.constant("compact" as const), index: number, chunks: values }), weight: 2 },
+    { arbitrary: fc.record({ type: fc.constant("reportLoss" as const), node: fc.constantFrom(...nodes) }), weight: 1 },
   );
 }
 
@@ -102,7 +104,7 @@ function messages<C extends Signature>(
  * The disk after an earlier life, for all but the last node of a small cluster of three: that one lacks what the others have
  * compacted.
  */
-function withHistory<C extends Signature>(protocol: Protocol<Rounds<C>>): Protocol<Rounds<C>> {
+function withHistory<C extends Signature>(protocol: Protocol<Rounds<C, ReportLoss>>): Protocol<Rounds<C, ReportLoss>> {
   return {
     ...protocol,
     initial(config) {
@@ -129,9 +131,9 @@ function withHistory<C extends Signature>(protocol: Protocol<Rounds<C>>): Protoc
 /** Total order broadcast from the consensus of `subject`. */
 export function roundsSubject<C extends Signature>(
   subject: Subject<C> & { readonly protocol: ConsensusProtocol<C> },
-): Subject<Rounds<C>> {
+): Subject<Rounds<C, ReportLoss>> {
   return {
-    protocol: withHistory(totalOrderFromConsensus<C>(subject.protocol)),
+    protocol: withHistory(totalOrderFromConsensus<C, ReportLoss>(subject.protocol)),
     clusters: fc
       .tuple(subject.clusters, fc.constantFrom({}, LOW, LOW, LOW))
       .map(([members, options]) => roundsMembers(members, options)),

@@ -1,7 +1,8 @@
 /** Total order broadcast from Paxos as a subject of the random runs of total order protocols. */
 
+import fc from "fast-check";
 import { latestDurable, totalOrderFromConsensus } from "../equivalence/index.ts";
-import type { Rounds, RoundsState } from "../equivalence/index.ts";
+import type { ReportLoss, Rounds, RoundsState } from "../equivalence/index.ts";
 import { emptyLog, lastIndex } from "../log/index.ts";
 import { paxos } from "../paxos/index.ts";
 import type { Paxos } from "../paxos/index.ts";
@@ -11,7 +12,7 @@ import { timersRun } from "./total-order/timers.ts";
 
 type Timer = Rounds<Paxos>["timer"];
 
-export const paxosRoundsOrder: OrderSubject<Rounds<Paxos>> = {
+export const paxosRoundsOrder: OrderSubject<Rounds<Paxos, ReportLoss>> = {
   protocol: totalOrderFromConsensus(paxos),
   timers: {
     heartbeat: { weight: 4, kind: "heartbeat" },
@@ -28,7 +29,9 @@ export const paxosRoundsOrder: OrderSubject<Rounds<Paxos>> = {
     isQuorum: () => true,
   },
   request: (request) => request,
-  ownRequests: () => [],
+  ownRequests: (nodes) => [
+    { arbitrary: fc.record({ type: fc.constant("reportLoss" as const), node: fc.constantFrom(...nodes) }), weight: 2 },
+  ],
   elect: { type: "timeout", timer: "heartbeat" },
   watch: (nodes) => ({
     /** Each value that a node has learned is decided. */

@@ -42,6 +42,12 @@ export function askFor<C extends Signature>(
   return ask(state, from, catchUp?.node === from ? catchUp.snapshot : null);
 }
 
+/** Repeats the question to `node`, if this node waits for its answer. */
+export function askAgain<C extends Signature>(state: RoundsState<C>, node: NodeId): RoundsStep<C> {
+  const { catchUp } = state.volatile;
+  return catchUp?.node === node ? ask(state, node, catchUp.snapshot) : unchanged(state);
+}
+
 /** A snapshot gets more time, since another node would send its own from the start. */
 function isAnswerExpected<C extends Signature>(
   { config }: Context<C>,

@@ -20,13 +20,15 @@ import type { Plain } from "../plain/plain.ts";
 import type { Input as InputOf, Protocol, Step as StepOf } from "../protocol.ts";
 import { raft } from "../raft/index.ts";
 import { consensusFromTotalOrder, totalOrderFromConsensus } from "./index.ts";
-import type { Rounds } from "./index.ts";
+import type { ReportLoss, Rounds } from "./index.ts";
+
+type PaxosRounds = Rounds<Paxos, ReportLoss>;
 
 const SMALL = { messagesPerRoundMax: 3, undeliveredMax: 15, silentHeartbeats: 2 };
 const WITH_GONE = { ...SMALL, resendAfterHeartbeats: 3, goneAfterHeartbeats: 1 };
 
-const three: Case<Rounds<Paxos>> = { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), SMALL) };
-const clusters: readonly (readonly [string, Case<Rounds<Paxos>>])[] = [
+const three: Case<PaxosRounds> = { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), SMALL) };
+const clusters: readonly (readonly [string, Case<PaxosRounds>])[] = [
   ["one node", { subject, members: roundsMembers(paxosMembers(["a"])) }],
   ["two nodes", { subject, members: roundsMembers(paxosMembers(["a", "b"]), SMALL) }],
   ["three nodes with small limits", three],
@@ -56,17 +58,17 @@ const REACHED: Readonly<Record<string, number>> = {
   "rounds that a node has missed": 1,
 };
 
-type Input = InputOf<Rounds<Paxos>>;
-type Step = StepOf<Rounds<Paxos>>;
+type Input = InputOf<PaxosRounds>;
+type Step = StepOf<PaxosRounds>;
 
 /** The protocol with a fault in the inputs or the results of its steps. */
-function faulty(into: (input: Input) => Input, outOf: (step: Step, input: Input) => Step): Protocol<Rounds<Paxos>> {
+function faulty(into: (input: Input) => Input, outOf: (step: Step, input: Input) => Step): Protocol<PaxosRounds> {
   const { protocol } = subject;
   return { ...protocol, step: (config, state, input) => outOf(protocol.step(config, state, into(input)), input) };
 }
 
 /** The protocol with other effects. */
-function changing(change: (effect: Step["effects"][number], input: Input) => Step["effects"]): Protocol<Rounds<Paxos>> {
+function changing(change: (effect: Step["effects"][number], input: Input) => Step["effects"]): Protocol<PaxosRounds> {
   const outOf = ({ state, effects }: Step, input: Input): Step => ({
     state,
     effects: effects.flatMap((effect) => change(effect, input)),
@@ -75,7 +77,7 @@ function changing(change: (effect: Step["effects"][number], input: Input) => Ste
 }
 
 /** One fault for each property, to show that it can fail. Typical bugs are mutants of the specs. */
-const faults: readonly (readonly [string, Protocol<Rounds<Paxos>>])[] = [
+const faults: readonly (readonly [string, Protocol<PaxosRounds>])[] = [
   ["timersRun", changing((effect) => (effect.type === "clearTimer" ? [] : [effect]))],
   ["integrity", changing((effect) => (isDelivery(effect) ? [effect, effect] : [effect]))],
   ["progress", changing((effect) => (isDelivery(effect) ? [] : [effect]))],

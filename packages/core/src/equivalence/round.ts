@@ -4,11 +4,12 @@ import { isDecide } from "../consensus/index.ts";
 import type { ConsensusView } from "../consensus/index.ts";
 import { append, lastIndex } from "../log/index.ts";
 import type { Plain } from "../plain/plain.ts";
+import { isSame } from "../plain/same.ts";
 import type { Effect, Input, NodeId, Signature, Step } from "../protocol.ts";
 import { coordinates, isGone, isProposer } from "./coordinator.ts";
 import { andThen, send, unchanged, withVolatile } from "./effects.ts";
 import { entriesOf, positionAfter } from "./position.ts";
-import type { Context, Entry, Index, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
+import type { Context, Entry, Index, Rounds, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
 import { proposalOf, stillUndelivered } from "./undelivered.ts";
 import { messagesIn } from "./validation.ts";
 import { canWait } from "./writes.ts";
@@ -32,6 +33,20 @@ export function inConsensus<C extends Signature>(
   const { config, consensus } = context;
   const inner = { durable: state.durable.instance.state, volatile: state.volatile.consensus };
   return afterConsensus(context, state, consensus.step(config.consensus, inner, input));
+}
+
+/** A timer of the current round's consensus, which often sets it again and changes nothing else. */
+export function onConsensusTimeout<C extends Signature>(
+  context: Context<C>,
+  state: RoundsState<C>,
+  fired: Rounds<C>["timer"],
+): RoundsStep<C> {
+  const { timers } = state.volatile;
+  const timer = timers.find((running) => `consensus ${running}` === fired);
+  if (timer === undefined) return unchanged(state);
+  const others = timers.filter((running) => running !== timer);
+  const step = inConsensus(context, withVolatile(state, { timers: others }), { type: "timeout", timer });
+  return isSame(step.state, state) ? { ...step, state } : step;
 }
 
 /** The consensus of the current round has taken a step. If that has a decision, the next round begins. */

@@ -3,16 +3,17 @@
 import type { ConsensusProtocol } from "../consensus/index.ts";
 import { emptyLog, firstIndex, lastIndex, slice } from "../log/index.ts";
 import type { Input, NodeId, Protocol, Signature } from "../protocol.ts";
-import { isSame } from "../plain/same.ts";
 import { askFor, onBehind, onDecisions, onSnapshotChunk } from "./catch-up.ts";
 import { andThen, unchanged, withVolatile } from "./effects.ts";
 import { onAlive, onHeartbeat } from "./heartbeat.ts";
+import { onReportLoss } from "./loss.ts";
 import { firstPosition, positionAfter } from "./position.ts";
 import { onRequest } from "./requests.ts";
-import { afterConsensus, inConsensus, outputsOf, propose } from "./round.ts";
+import { afterConsensus, inConsensus, onConsensusTimeout, outputsOf, propose } from "./round.ts";
 import type {
   ConsensusMessage,
   Context,
+  ReportLoss,
   Rounds,
   RoundsEffect,
   RoundsMessage,
@@ -29,7 +30,9 @@ import { withFewWrites } from "./writes.ts";
  * Distributed Systems" (1996): nodes broadcast their messages to each other. In each round they propose those that are
  * not delivered yet, and deliver the decided ones in a fixed order.
  */
-export function totalOrderFromConsensus<C extends Signature>(consensus: ConsensusProtocol<C>): Protocol<Rounds<C>> {
+export function totalOrderFromConsensus<C extends Signature, MoreRequests extends ReportLoss = never>(
+  consensus: ConsensusProtocol<C>,
+): Protocol<Rounds<C, MoreRequests>> {
   return {
     name: `${consensus.name}-rounds`,
 
@@ -82,7 +85,7 @@ export function totalOrderFromConsensus<C extends Signature>(consensus: Consensu
 function onInput<C extends Signature>(
   context: Context<C>,
   state: RoundsState<C>,
-  input: Input<Rounds<C>>,
+  input: Input<Rounds<C, ReportLoss>>,
 ): RoundsStep<C> {
   switch (input.type) {
     case "receive":
@@ -90,7 +93,9 @@ function onInput<C extends Signature>(
         return unchanged(state);
       return onReceive(context, state, input.from, input.message);
     case "request":
-      return onRequest(context, state, input.request);
+      return input.request.type === "reportLoss"
+        ? onReportLoss(context, state, input.request)
+        : onRequest(context, state, input.request);
     case "timeout":
       return input.timer === "heartbeat"
         ? onHeartbeat(context, state)
@@ -102,20 +107,6 @@ function onInput<C extends Signature>(
       return inConsensus(context, state, { type: "persisted", durable: instance.state });
     }
   }
-}
-
-/** A timer of the current round's consensus, which often sets it again and changes nothing else. */
-function onConsensusTimeout<C extends Signature>(
-  context: Context<C>,
-  state: RoundsState<C>,
-  fired: Rounds<C>["timer"],
-): RoundsStep<C> {
-  const { timers } = state.volatile;
-  const timer = timers.find((running) => `consensus ${running}` === fired);
-  if (timer === undefined) return unchanged(state);
-  const others = timers.filter((running) => running !== timer);
-  const step = inConsensus(context, withVolatile(state, { timers: others }), { type: "timeout", timer });
-  return isSame(step.state, state) ? { ...step, state } : step;
 }
 
 function onReceive<C extends Signature>(

@@ -147,6 +147,9 @@ export type SnapshotChunk = {
 export type RoundsMessage<C extends Signature> =
   ConsensusMessage<C> | Spread | Alive | Behind | Decisions | SnapshotChunk;
 
+/** The transport reports that messages to `node` may have been lost, as soon as messages can arrive again. No answer. */
+export type ReportLoss = { readonly type: "reportLoss"; readonly node: NodeId };
+
 /**
  * Why a request was refused.
  *
@@ -172,8 +175,9 @@ export type RoundsConfig<K> = {
 
 /**
  * Total order broadcast by rounds of the consensus C. The timer `heartbeat` always runs; the others are those of the consensus.
+ * A caller that reports losses uses `Rounds<C, ReportLoss>`.
  */
-export interface Rounds<C extends Signature> extends TotalOrder {
+export interface Rounds<C extends Signature, MoreRequests extends ReportLoss = never> extends TotalOrder<MoreRequests> {
   readonly config: RoundsConfig<C["config"]>;
   readonly durable: RoundsDurable<C>;
   readonly volatile: RoundsVolatile<C>;

@@ -50,6 +50,18 @@ export function proposalOf(limits: Limits, undelivered: readonly Messages[]): re
   return undelivered.map((messages) => ({ ...messages, contents: fitting(limits, messages.contents) }));
 }
 
+/** All of `messages`, in portions within the limits. */
+export function inPortions(limits: Limits, messages: Messages): readonly Messages[] {
+  const portions: Messages[] = [];
+  let at = 0;
+  while (at < messages.contents.length) {
+    const contents = fitting(limits, messages.contents.slice(at, at + limits.messagesPerRoundMax));
+    portions.push({ ...messages, first: messages.first + at, contents });
+    at += contents.length;
+  }
+  return portions;
+}
+
 /** The first of `items` within the limits, at least one. */
 export function fitting<T extends Content | { readonly content: Content }>(
   { messagesPerRoundMax, bytesPerRoundMax }: Limits,

@@ -1,0 +1,46 @@
+/**
+ * What a node sends again when the transport reports a loss. Timers would repeat it too, but so late that another node may have
+ * replaced a coordinator that works.
+ */
+
+import type { NodeId, Signature } from "../protocol.ts";
+import { askAgain } from "./catch-up.ts";
+import { isProposer } from "./coordinator.ts";
+import { andThen, send } from "./effects.ts";
+import { onConsensusTimeout } from "./round.ts";
+import type { Context, ReportLoss, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
+import { inPortions } from "./undelivered.ts";
+
+export function onReportLoss<C extends Signature>(
+  context: Context<C>,
+  state: RoundsState<C>,
+  { node }: ReportLoss,
+): RoundsStep<C> {
+  const isPeer = state.volatile.peers.some((peer) => peer.node === node);
+  const effects = isPeer ? [...ownMessages(context, state, node), ...consensusMessages(context, state, node)] : [];
+  return andThen({ state, effects }, (sent) => askAgain(sent, node));
+}
+
+/** All that are not delivered, since the receiver has ignored those after the gap. A proposer needs no other node for them. */
+function ownMessages<C extends Signature>(
+  { config }: Context<C>,
+  state: RoundsState<C>,
+  to: NodeId,
+): readonly RoundsEffect<C>[] {
+  return state.volatile.undelivered
+    .filter(({ from }) => from === config.self && !isProposer<C>(config, state))
+    .flatMap((own) => inPortions(config, own))
+    .map(({ life, first, contents }) => send<C>(to, { type: "messages", life, first, contents }));
+}
+
+/** A timer that changes nothing only repeats messages. Those for `to` are sent now, and the timer runs on. */
+function consensusMessages<C extends Signature>(
+  context: Context<C>,
+  state: RoundsState<C>,
+  to: NodeId,
+): readonly RoundsEffect<C>[] {
+  return state.volatile.timers
+    .map((timer) => onConsensusTimeout(context, state, `consensus ${timer}`))
+    .filter((step) => step.state === state)
+    .flatMap(({ effects }) => effects.filter((effect) => effect.type === "send" && effect.to === to));
+}
