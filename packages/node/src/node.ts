@@ -2,7 +2,7 @@
 
 import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
-import type { Plain, Signature } from "@quorate/core";
+import type { NodeId, Plain, Signature } from "@quorate/core";
 import { DroppedMessages } from "./admission/dropped.ts";
 import { withHistory } from "./admission/late-founder.ts";
 import { hintOnUnknown, openAdmission, openHeard } from "./admission/open.ts";
@@ -239,13 +239,14 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   let transport: Peers | null = null;
   const heard = openHeard(options.dataDir, given.admission, () => transport, log);
   const dropped = new DroppedMessages();
+  const onLoss = (peer: NodeId): void => member?.onLoss(peer);
   const admission = openAdmission({
     ...given,
     heard,
     log,
     voters: () => member?.view.voters ?? [],
     onAdmitted: () => {
-      if (transport !== null) dropped.report(transport);
+      if (transport !== null) dropped.report(transport, onLoss);
       member?.onAdmitted();
     },
     onRefused: (error) => fail(error),
@@ -260,7 +261,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     limits: { orderWaitMs: options.electionMs / 3 },
     onMessage: (from, message) => {
       if (admission.isAdmitted) member?.receive(from, message);
-      else dropped.note(from);
+      else dropped.noteReceived(from);
     },
     onAsk: async (from, question) => {
       const answer = admission.answer(from, question) ?? heard.answer(from, question);
@@ -271,12 +272,12 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     removedBy: (node) => member?.removedBy(node) ?? null,
     onUnknown: hintOnUnknown(admission, identity, log),
     onRemoved: (by, applied) => member?.onToldRemoved(by, applied),
-    onLoss: (peer) => member?.onLoss(peer),
+    onLoss,
     onPeerChange: (peer, isConnected) => {
       log.info({ peer, isConnected }, isConnected ? "connected to a peer" : "lost the connection to a peer");
       if (!isConnected) return;
       void heard.exchange(peer);
-      if (admission.isAdmitted) dropped.report(peers);
+      if (admission.isAdmitted) dropped.report(peers, onLoss);
       member?.onConnected(peer, admission.isAdmitted);
     },
     log,
@@ -313,7 +314,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   void given.corrupted.then(fail);
   const complaints = new RateLimitedLog(log, "a connection from a client was ended");
   try {
-    const started = openMember({ ...given, heard }, peers, admission, () => clientUrls, fail);
+    const started = openMember({ ...given, heard, dropped }, peers, admission, () => clientUrls, fail);
     member = started;
     // At once, before this member answers any other.
     demandOwn(options, identity, membersOf(started.store()));

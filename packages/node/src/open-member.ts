@@ -3,6 +3,7 @@
 import { randomBytes } from "node:crypto";
 import type { Signature } from "@quorate/core";
 import type { Admission } from "./admission/admission.ts";
+import type { DroppedMessages } from "./admission/dropped.ts";
 import type { HeardDirectories } from "./admission/heard.ts";
 import { listingOf } from "./admission/prepare.ts";
 import type { Listing } from "./admission/rules.ts";
@@ -50,7 +51,8 @@ export function openMember<S extends Signature>(
     storage,
     spans,
     heard,
-  }: MemberParts<S> & { readonly heard: HeardDirectories },
+    dropped,
+  }: MemberParts<S> & { readonly heard: HeardDirectories; readonly dropped: DroppedMessages },
   peers: Peers,
   admission: Admission,
   clientUrls: () => readonly string[] | null,
@@ -88,6 +90,7 @@ export function openMember<S extends Signature>(
         storage,
         send: (to, message) => {
           if (admission.isAdmitted) peers.send(to, message, runnable.isInOrder(message));
+          else dropped.noteUnsent(to);
         },
         readsEncodedPages: (of) => peers.hasFeature(of, ENCODED_PAGES),
         forward,

@@ -2,8 +2,9 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { LocalCluster } from "../testing/local-cluster.ts";
 import { DroppedMessages } from "./dropped.ts";
 
-test("a member that was not admitted when a message came reports the loss to its sender", async () => {
-  const cluster = await LocalCluster.plan(3);
+/** Two members that serve, and a third one that is not admitted until `admit` is called. */
+async function withLateMember(protocol: string) {
+  const cluster = await LocalCluster.plan(3, { protocol });
   onTestFinished(() => cluster.close());
   const early = await Promise.all([cluster.run("m1"), cluster.run("m2")]);
   await cluster.write("m1", "key", "early");
@@ -16,12 +17,29 @@ test("a member that was not admitted when a message came reports the loss to its
       return await answer(from, question);
     });
   }
-  const note = vi.spyOn(DroppedMessages.prototype, "note");
+  const noteReceived = vi.spyOn(DroppedMessages.prototype, "noteReceived");
+  const noteUnsent = vi.spyOn(DroppedMessages.prototype, "noteUnsent");
+  onTestFinished(() => void vi.restoreAllMocks());
   const late = await cluster.run("m3");
-  await cluster.until("m3 has dropped a message", () => note.mock.calls.length > 0);
-  const sender = early.find(({ member }) => member.memberId === note.mock.calls[0]?.[0]) ?? expect.unreachable();
+  return { cluster, early, late, noteReceived, noteUnsent, admit: () => (isHeld = false) };
+}
+
+test("a member that was not admitted when a message came reports the loss to its sender", async () => {
+  const { cluster, early, late, noteReceived, admit } = await withLateMember("raft");
+  await cluster.until("m3 has dropped a message", () => noteReceived.mock.calls.length > 0);
+  const sender =
+    early.find(({ member }) => member.memberId === noteReceived.mock.calls[0]?.[0]) ?? expect.unreachable();
   const onLoss = vi.spyOn(sender.member, "onLoss");
-  isHeld = false;
+  admit();
   await cluster.until("its sender has heard of the loss", () => onLoss.mock.calls.length > 0);
   expect(onLoss).toHaveBeenCalledWith(late.member.memberId);
+});
+
+test("a member that could not send before its admission reports the loss to its own protocol", async () => {
+  const { cluster, early, late, noteUnsent, admit } = await withLateMember("paxos-rounds");
+  await cluster.until("m3 has dropped its heartbeats", () => noteUnsent.mock.calls.length >= 2);
+  const onLoss = vi.spyOn(late.member, "onLoss");
+  admit();
+  await cluster.until("it has heard of both losses", () => new Set(onLoss.mock.calls.flat()).size === 2);
+  for (const { member } of early) expect(onLoss).toHaveBeenCalledWith(member.memberId);
 });

@@ -4,11 +4,13 @@ import { log, paxos, paxosConfig } from "@quorate/core";
 import type { Paxos, Plain, State } from "@quorate/core";
 import { coordinates, firstPosition, knownCoordinator, latestDurable } from "@quorate/core/equivalence";
 import { roundsConfig, totalOrderFromConsensus } from "@quorate/core/equivalence";
-import type { Entry, Rounds, RoundsDurable } from "@quorate/core/equivalence";
+import type { Entry, ReportLoss, Rounds, RoundsDurable } from "@quorate/core/equivalence";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
 import { paxosDurable, position, readRoundsEntry, readRoundsMessage } from "./paxos-rounds-messages.ts";
 import type { Follower, Runnable } from "./runnable.ts";
+
+export type PaxosRounds = Rounds<Paxos, ReportLoss>;
 
 const natural = z.number().int().nonnegative();
 const head = z.strictObject({ lives: natural, instance: z.strictObject({ round: natural, state: paxosDurable }) });
@@ -35,13 +37,13 @@ const layout: Layout<RoundsDurable<Paxos>> = {
   },
 };
 
-const protocol = totalOrderFromConsensus(paxos);
+const protocol = totalOrderFromConsensus<Paxos, ReportLoss>(paxos);
 
-function peersOf({ silentHeartbeats }: Rounds<Paxos>["config"], { volatile }: State<Rounds<Paxos>>): Follower[] {
+function peersOf({ silentHeartbeats }: PaxosRounds["config"], { volatile }: State<PaxosRounds>): Follower[] {
   return volatile.peers.map(({ node, index: match, silent }) => ({ node, match, isActive: silent < silentHeartbeats }));
 }
 
-export const paxosRoundsRunnable: Runnable<Rounds<Paxos>> = {
+export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
   name: protocol.name,
   protocol,
   layout,
@@ -130,6 +132,6 @@ export const paxosRoundsRunnable: Runnable<Rounds<Paxos>> = {
   refusal: () => null,
   transferLeadership: null,
   failover: null,
-  reportLoss: null,
+  reportLoss: (node) => ({ type: "reportLoss", node }),
   changeMembership: null,
 };

@@ -214,6 +214,22 @@ test("paxos-rounds: a member that has lagged votes again while writes go on, so 
   expect(cluster.outcomes).toEqual(Array(30).fill("done"));
 });
 
+test.each(["the coordinator", "another member"])(
+  "paxos-rounds: writes at %s outlast a short break of its links, and the coordinator stays",
+  async (where) => {
+    const { leader, other } = await start("paxos-rounds");
+    const writer = where === "the coordinator" ? leader : other;
+    cluster.cutOff.add(writer);
+    await cluster.pass(3 * STEP_MS, () => cluster.write(writer));
+    cluster.cutOff.clear();
+    for (const node of voters) cluster.at(writer).reportLoss(node);
+    await cluster.pass(setup.electionMs / 4);
+    expect(cluster.outcomes).toEqual(["done", "done", "done"]);
+    await cluster.pass(2 * setup.electionMs);
+    expect(voters.map((node) => cluster.at(node).view.leader)).toEqual([leader, leader, leader]);
+  },
+);
+
 test.each([...electing, "fixed-leader"])("%s: each write during a handover is applied once", async (protocol) => {
   const { leader, next } = await start(protocol);
   const writeAtAll = () => voters.forEach((node) => cluster.write(node));

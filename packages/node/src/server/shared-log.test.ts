@@ -1,10 +1,10 @@
 /** With paxos-rounds a member that lags asks any other, so none may cut its log early while one lacks entries. */
 
 import { nodeId } from "@quorate/core";
-import type { NodeId, Paxos } from "@quorate/core";
-import type { Rounds } from "@quorate/core/equivalence";
+import type { NodeId } from "@quorate/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { paxosRoundsRunnable as runnable } from "../protocols/paxos-rounds.ts";
+import type { PaxosRounds } from "../protocols/paxos-rounds.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { put } from "../store/testing/requests.ts";
 import { ReplicatedStore } from "./replication.ts";
@@ -17,12 +17,12 @@ const voters = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
 /** How many members have cut their log after so many commands, 300 of which fill it. The third gets no messages for the first `missed`. */
 async function cutting(commands: number, missed: number): Promise<number> {
   const clock = new FakeClock();
-  const stores = new Map<NodeId, ReplicatedStore<Rounds<Paxos>>>();
+  const stores = new Map<NodeId, ReplicatedStore<PaxosRounds>>();
   const cut = new Set<NodeId>();
   let count = 0;
   for (const self of voters) {
     const setup = { ...alone, self, voters };
-    const store = new ReplicatedStore<Rounds<Paxos>>({
+    const store = new ReplicatedStore<PaxosRounds>({
       ...IDLE,
       runnable,
       protocol: runnable.protocol,
