@@ -6,7 +6,7 @@ import {
   consensusFromTotalOrder,
   latestDurable,
   roundsConfig,
-  totalOrderFromConsensus,
+  totalOrderWithLossReports,
 } from "@quorate/core/equivalence";
 import type { ReportLoss, Rounds } from "@quorate/core/equivalence";
 import { fixedLeader, fixedLeaderConfig } from "@quorate/core/fixed-leader";
@@ -112,7 +112,7 @@ function ordering<C extends Signature>(
   timeouts: { readonly [T in Reporting<C>["timer"]]?: Budget },
 ): Cluster {
   type View = ClusterState<Reporting<C>, Histories>;
-  const protocol = totalOrderFromConsensus<C, ReportLoss>(consensus);
+  const protocol = totalOrderWithLossReports(consensus);
   const [first = nodeId("n1"), second = first] = nodes;
   const commands = [...["x", "y", "z"].slice(0, given.commands), ...["u", "v"].slice(0, given.others)];
   return cluster<Reporting<C>, Histories>({

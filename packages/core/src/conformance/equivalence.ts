@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import type { ConsensusProtocol } from "../consensus/index.ts";
-import { consensusFromTotalOrder, roundsConfig, totalOrderFromConsensus } from "../equivalence/index.ts";
+import { consensusFromTotalOrder, roundsConfig, totalOrderWithLossReports } from "../equivalence/index.ts";
 import type {
   Content,
   Entry,
@@ -133,7 +133,7 @@ export function roundsSubject<C extends Signature>(
   subject: Subject<C> & { readonly protocol: ConsensusProtocol<C> },
 ): Subject<Rounds<C, ReportLoss>> {
   return {
-    protocol: withHistory(totalOrderFromConsensus<C, ReportLoss>(subject.protocol)),
+    protocol: withHistory(totalOrderWithLossReports(subject.protocol)),
     clusters: fc
       .tuple(subject.clusters, fc.constantFrom({}, LOW, LOW, LOW))
       .map(([members, options]) => roundsMembers(members, options)),

@@ -1,7 +1,7 @@
 /** Total order broadcast from Paxos as a subject of the random runs of total order protocols. */
 
 import fc from "fast-check";
-import { latestDurable, totalOrderFromConsensus } from "../equivalence/index.ts";
+import { latestDurable, totalOrderWithLossReports } from "../equivalence/index.ts";
 import type { ReportLoss, Rounds, RoundsState } from "../equivalence/index.ts";
 import { emptyLog, lastIndex } from "../log/index.ts";
 import { paxos } from "../paxos/index.ts";
@@ -13,7 +13,7 @@ import { timersRun } from "./total-order/timers.ts";
 type Timer = Rounds<Paxos>["timer"];
 
 export const paxosRoundsOrder: OrderSubject<Rounds<Paxos, ReportLoss>> = {
-  protocol: totalOrderFromConsensus(paxos),
+  protocol: totalOrderWithLossReports(paxos),
   timers: {
     heartbeat: { weight: 4, kind: "heartbeat" },
     "consensus retry": { weight: 3, kind: "plain" },

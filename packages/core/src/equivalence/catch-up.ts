@@ -1,6 +1,6 @@
 /**
  * Decisions for a node that was away. It asks, and gets the messages of earlier rounds, or a snapshot chunk by chunk. The node
- * that answers remembers nothing, and a lost message is repeated with the next heartbeat.
+ * that answers remembers nothing, and the question is repeated after `resendAfterHeartbeats`.
  */
 
 import { allChunks, append, chunkCount, emptyLog, entryAt, lastIndex } from "../log/index.ts";
@@ -42,10 +42,10 @@ export function askFor<C extends Signature>(
   return ask(state, from, catchUp?.node === from ? catchUp.snapshot : null);
 }
 
-/** Repeats the question to `node`, if this node waits for its answer. */
+/** Repeats the question to `node`, if this node waits for its answer. The wait goes on, so that a node with a bad link is given up. */
 export function askAgain<C extends Signature>(state: RoundsState<C>, node: NodeId): RoundsStep<C> {
   const { catchUp } = state.volatile;
-  return catchUp?.node === node ? ask(state, node, catchUp.snapshot) : unchanged(state);
+  return { state, effects: catchUp?.node === node ? ask(state, node, catchUp.snapshot).effects : [] };
 }
 
 /** A snapshot gets more time, since another node would send its own from the start. */

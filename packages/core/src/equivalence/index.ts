@@ -7,7 +7,7 @@ export { roundsConfig } from "./config.ts";
 export type { RoundsOptions } from "./config.ts";
 export { coordinates, knownCoordinator } from "./coordinator.ts";
 export { firstPosition } from "./position.ts";
-export { totalOrderFromConsensus } from "./rounds.ts";
+export { totalOrderFromConsensus, totalOrderWithLossReports } from "./rounds.ts";
 export type * from "./types.ts";
 export { latestDurable } from "./writes.ts";
 export { consensusFromTotalOrder } from "./first-delivery.ts";

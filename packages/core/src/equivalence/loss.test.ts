@@ -8,12 +8,12 @@ import type { Paxos } from "../paxos/index.ts";
 import { nodeId } from "../protocol.ts";
 import type { Input, NodeId } from "../protocol.ts";
 import type { TotalOrderRequest } from "../total-order/index.ts";
-import { roundsConfig, totalOrderFromConsensus } from "./index.ts";
+import { firstPosition, roundsConfig, totalOrderWithLossReports } from "./index.ts";
 import type { ReportLoss, Rounds, RoundsMessage } from "./index.ts";
 
 type In = Input<Rounds<Paxos, ReportLoss>>;
 
-const protocol = totalOrderFromConsensus<Paxos, ReportLoss>(paxos);
+const protocol = totalOrderWithLossReports(paxos);
 const members = paxosMembers([a, b, c]);
 
 /** The step of `self` on a loss to `node`, after these inputs. */
@@ -77,10 +77,26 @@ describe("the coordinator", () => {
   });
 });
 
-test("a node that lacks decisions asks again, if the loss concerns the node that it has asked", () => {
+describe("a node that lacks decisions", () => {
   const ahead = from(a, { type: "alive", round: 3, index: 3 });
-  expect(onLoss(b, a, ahead).effects).toEqual([send(a, { type: "behind", round: 1, index: 0, snapshot: null })]);
-  expect(onLoss(b, c, ahead).effects).toEqual([]);
+  const behind = { type: "behind", round: 1, index: 0, snapshot: null };
+
+  test("asks again, if the loss concerns the node that it has asked", () => {
+    expect(onLoss(b, a, ahead).effects).toEqual([send(a, behind)]);
+    expect(onLoss(b, c, ahead).effects).toEqual([]);
+  });
+
+  test("does not begin its wait again, or a link that always breaks would keep it from asking another node", () => {
+    const { before, state } = onLoss(b, a, ahead, { type: "timeout", timer: "heartbeat" });
+    expect(before.volatile.catchUp?.silent).toBe(1);
+    expect(state).toBe(before);
+  });
+
+  test("keeps the chunks of a snapshot that it has", () => {
+    const snapshot = { index: 3, round: 2, position: firstPosition([a, b, c]) };
+    const chunk = from(a, { type: "snapshot", snapshot, at: 0, count: 2, chunk: "s", next: 3, latest: 3, entries: [] });
+    expect(onLoss(b, a, ahead, chunk).effects).toEqual([send(a, { ...behind, snapshot: { index: 3, chunks: 1 } })]);
+  });
 });
 
 test("for a caller that reports no losses, the requests are the common ones", () => {

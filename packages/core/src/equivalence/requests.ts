@@ -46,8 +46,8 @@ function accept<C extends Signature>(
 }
 
 /**
- * Broadcasts messages of this node. The others get them at once, unless this node proposes them itself. Each heartbeat repeats
- * what is not delivered.
+ * Broadcasts messages of this node. The others get them at once, unless this node proposes them itself. What is not delivered is
+ * repeated after `resendAfterHeartbeats`.
  */
 export function broadcast<C extends Signature>(
   context: Context<C>,

@@ -30,7 +30,18 @@ import { withFewWrites } from "./writes.ts";
  * Distributed Systems" (1996): nodes broadcast their messages to each other. In each round they propose those that are
  * not delivered yet, and deliver the decided ones in a fixed order.
  */
-export function totalOrderFromConsensus<C extends Signature, MoreRequests extends ReportLoss = never>(
+export function totalOrderFromConsensus<C extends Signature>(consensus: ConsensusProtocol<C>): Protocol<Rounds<C>> {
+  return roundsOf<C, never>(consensus);
+}
+
+/** The same protocol, with one more request in its type: `reportLoss`. */
+export function totalOrderWithLossReports<C extends Signature>(
+  consensus: ConsensusProtocol<C>,
+): Protocol<Rounds<C, ReportLoss>> {
+  return roundsOf<C, ReportLoss>(consensus);
+}
+
+function roundsOf<C extends Signature, MoreRequests extends ReportLoss>(
   consensus: ConsensusProtocol<C>,
 ): Protocol<Rounds<C, MoreRequests>> {
   return {

@@ -175,7 +175,7 @@ export type RoundsConfig<K> = {
 
 /**
  * Total order broadcast by rounds of the consensus C. The timer `heartbeat` always runs; the others are those of the consensus.
- * A caller that reports losses uses `Rounds<C, ReportLoss>`.
+ * `totalOrderWithLossReports` has the type `Rounds<C, ReportLoss>`.
  */
 export interface Rounds<C extends Signature, MoreRequests extends ReportLoss = never> extends TotalOrder<MoreRequests> {
   readonly config: RoundsConfig<C["config"]>;

@@ -3,7 +3,7 @@
 import { log, paxos, paxosConfig } from "@quorate/core";
 import type { Paxos, Plain, State } from "@quorate/core";
 import { coordinates, firstPosition, knownCoordinator, latestDurable } from "@quorate/core/equivalence";
-import { roundsConfig, totalOrderFromConsensus } from "@quorate/core/equivalence";
+import { roundsConfig, totalOrderWithLossReports } from "@quorate/core/equivalence";
 import type { Entry, ReportLoss, Rounds, RoundsDurable } from "@quorate/core/equivalence";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
@@ -37,7 +37,7 @@ const layout: Layout<RoundsDurable<Paxos>> = {
   },
 };
 
-const protocol = totalOrderFromConsensus<Paxos, ReportLoss>(paxos);
+const protocol = totalOrderWithLossReports(paxos);
 
 function peersOf({ silentHeartbeats }: PaxosRounds["config"], { volatile }: State<PaxosRounds>): Follower[] {
   return volatile.peers.map(({ node, index: match, silent }) => ({ node, match, isActive: silent < silentHeartbeats }));

@@ -109,8 +109,8 @@ export type Runnable<S extends Signature> = {
   readonly transferLeadership: ((to: NodeId) => RequestBeyond<S>) | null;
   /** An operator's request to replace a lost leader. Null if the protocol does so by itself. */
   readonly failover: RequestBeyond<S> | null;
-  /** The request that reports possibly lost messages to a member. Null if the protocol has none. */
-  readonly reportLoss: ((to: NodeId) => RequestBeyond<S>) | null;
+  /** The request that reports possibly lost messages to a member. */
+  readonly reportLoss: (to: NodeId) => RequestBeyond<S>;
   /** True if members can change, but none can follow the leader without a vote. */
   readonly hasNoLearners?: true;
   /** Null if the protocol's members never change. */

@@ -325,7 +325,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   reportLoss(to: NodeId): void {
     this.#repeated.forget();
-    this.#request(this.#options.runnable.reportLoss?.(to));
+    this.#request(this.#options.runnable.reportLoss(to));
   }
 
   followers(): readonly Follower[] | null {
