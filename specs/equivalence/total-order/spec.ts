@@ -42,6 +42,7 @@ type Given = {
   readonly order: "none" | "fifo";
   readonly batch: number;
   readonly silent: "awaited" | "gone";
+  readonly resends: "first" | "all";
   readonly claim: "safety" | "progress";
 };
 
@@ -74,6 +75,7 @@ export default spec({
     claim: choice("whether every command is also claimed to be delivered in the end", ["safety", "progress"]),
     batch: integer("messages of each node in a proposal, at most", { min: 1, max: 4, default: 4 }),
     silent: choice("what a node is to another that has missed its heartbeat", ["awaited", "gone"]),
+    resends: choice("which of its undelivered messages a node repeats with a heartbeat", ["first", "all"]),
   },
   build: (given) => {
     const nodes = Array.from({ length: given.nodes }, (_, index) => nodeId(`n${index + 1}`));
@@ -119,7 +121,12 @@ function ordering<C extends Signature>(
     nodes: Object.fromEntries(
       nodes.map((self) => {
         const gone = given.silent === "gone" ? { goneAfterHeartbeats: 1, resendAfterHeartbeats: 2 } : {};
-        const limits = { silentHeartbeats: 1, messagesPerRoundMax: given.batch, ...gone };
+        const limits = {
+          silentHeartbeats: 1,
+          messagesPerRoundMax: given.batch,
+          resendsAll: given.resends === "all",
+          ...gone,
+        };
         return [self, { protocol, config: roundsConfig({ self, nodes, consensus: configOf(self), ...limits }) }];
       }),
     ),

@@ -27,6 +27,11 @@ export type RoundsOptions<K> = {
    * node counts as gone.
    */
   readonly goneAfterHeartbeats?: number;
+  /**
+   * Whether a node sends all its undelivered messages again, and only if none of them was delivered for `resendAfterHeartbeats`. By
+   * default it sends as many as fit into a proposal, which is too few for a busy node if that number of heartbeats is high.
+   */
+  readonly resendsAll?: boolean;
 };
 
 /**
@@ -53,5 +58,12 @@ export function roundsConfig<K>(options: RoundsOptions<K>): RoundsConfig<K> {
   if ((goneAfterHeartbeats ?? 0) > silentHeartbeats) {
     throw new RangeError(`goneAfterHeartbeats has to be at most silentHeartbeats, which is ${silentHeartbeats}.`);
   }
-  return { self, nodes, consensus, ...limits, bytesPerRoundMax };
+  return {
+    self,
+    nodes,
+    consensus,
+    ...limits,
+    bytesPerRoundMax,
+    ...(options.resendsAll === true ? { resendsAll: true } : {}),
+  };
 }

@@ -9,7 +9,7 @@ import { andThen, sendToOthers, unchanged, withVolatile } from "./effects.ts";
 import { broadcast } from "./requests.ts";
 import { propose } from "./round.ts";
 import type { Alive, CatchUp, Context, RoundsConfig, RoundsState, RoundsStep } from "./types.ts";
-import { fitting } from "./undelivered.ts";
+import { fitting, spreadsOf } from "./undelivered.ts";
 
 /** The timer `heartbeat`: counts the time without progress, and proposes or takes over if it was too long. */
 export function onHeartbeat<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {
@@ -41,7 +41,7 @@ function waitingLonger({ resendAfterHeartbeats }: RoundsConfig<unknown>, catchUp
   return catchUp === null ? null : { ...catchUp, silent: Math.min(catchUp.silent + 1, resendAfterHeartbeats) };
 }
 
-/** Sends the first of this node's undelivered messages again if they may be lost, unless it proposes them itself. */
+/** Sends this node's undelivered messages again, or the first of them, if they may be lost, unless it proposes them itself. */
 function spreadAgain<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {
   const { config } = context;
   const own = state.volatile.undelivered.find(({ from }) => from === config.self);
@@ -50,9 +50,9 @@ function spreadAgain<C extends Signature>(context: Context<C>, state: RoundsStat
   if (!isSpread || sinceSpread < config.resendAfterHeartbeats) {
     return { state: withVolatile(state, { sinceSpread }), effects: [] };
   }
-  const { life, first, contents } = own;
-  const spread = { type: "messages", life, first, contents: fitting(config, contents) } as const;
-  return { state: withVolatile(state, { sinceSpread: 0 }), effects: sendToOthers(context, spread) };
+  const due = config.resendsAll === true ? own : { ...own, contents: fitting(config, own.contents) };
+  const effects = spreadsOf(config, due).flatMap((spread) => sendToOthers(context, spread));
+  return { state: withVolatile(state, { sinceSpread: 0 }), effects };
 }
 
 function takeOver<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {

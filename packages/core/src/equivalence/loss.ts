@@ -9,7 +9,7 @@ import { isProposer } from "./coordinator.ts";
 import { andThen, send } from "./effects.ts";
 import { onConsensusTimeout } from "./round.ts";
 import type { Context, ReportLoss, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
-import { inPortions } from "./undelivered.ts";
+import { spreadsOf } from "./undelivered.ts";
 
 export function onReportLoss<C extends Signature>(
   context: Context<C>,
@@ -29,8 +29,8 @@ function ownMessages<C extends Signature>(
 ): readonly RoundsEffect<C>[] {
   return state.volatile.undelivered
     .filter(({ from }) => from === config.self && !isProposer<C>(config, state))
-    .flatMap((own) => inPortions(config, own))
-    .map(({ life, first, contents }) => send<C>(to, { type: "messages", life, first, contents }));
+    .flatMap((own) => spreadsOf(config, own))
+    .map((spread) => send<C>(to, spread));
 }
 
 /** A timer that changes nothing only repeats messages. Those for `to` are sent now, and the timer runs on. */

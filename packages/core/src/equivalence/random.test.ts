@@ -26,6 +26,7 @@ type PaxosRounds = Rounds<Paxos, ReportLoss>;
 
 const SMALL = { messagesPerRoundMax: 3, undeliveredMax: 15, silentHeartbeats: 2 };
 const WITH_GONE = { ...SMALL, resendAfterHeartbeats: 3, goneAfterHeartbeats: 1 };
+const RESENDING_ALL = { ...WITH_GONE, resendsAll: true };
 
 const three: Case<PaxosRounds> = { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), SMALL) };
 const clusters: readonly (readonly [string, Case<PaxosRounds>])[] = [
@@ -35,6 +36,10 @@ const clusters: readonly (readonly [string, Case<PaxosRounds>])[] = [
   [
     "three nodes that don't wait for one that is gone",
     { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), WITH_GONE) },
+  ],
+  [
+    "three nodes that resend all their messages",
+    { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), RESENDING_ALL) },
   ],
   ["five nodes", { subject, members: roundsMembers(paxosMembers(["a", "b", "c", "d", "e"])) }],
 ];

@@ -90,7 +90,7 @@ export type RoundsVolatile<C extends Signature> = {
   /** The messages that are not delivered yet, this node's own and those of others, ordered by node. */
   readonly undelivered: readonly Messages[];
   readonly peers: readonly Peer[];
-  /** The heartbeats since this node has repeated its undelivered messages. */
+  /** The heartbeats since this node has repeated its undelivered messages, or, with `resendsAll`, has seen one of them delivered. */
   readonly sinceSpread: number;
   /** The heartbeats since the last round, or, if nothing waits for delivery, since the last one of the coordinator. */
   readonly waited: number;
@@ -171,6 +171,7 @@ export type RoundsConfig<K> = {
   readonly silentHeartbeats: number;
   readonly resendAfterHeartbeats: number;
   readonly goneAfterHeartbeats?: number;
+  readonly resendsAll?: boolean;
 };
 
 /**

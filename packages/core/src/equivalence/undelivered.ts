@@ -3,7 +3,7 @@
 import type { NodeId } from "../protocol.ts";
 import { sizeOf } from "../plain/size.ts";
 import { lastDelivered, withoutDelivered } from "./position.ts";
-import type { Content, Messages, Position } from "./types.ts";
+import type { Content, Messages, Position, Spread } from "./types.ts";
 
 type Limits = { readonly messagesPerRoundMax: number; readonly bytesPerRoundMax: number | null };
 
@@ -50,13 +50,13 @@ export function proposalOf(limits: Limits, undelivered: readonly Messages[]): re
   return undelivered.map((messages) => ({ ...messages, contents: fitting(limits, messages.contents) }));
 }
 
-/** All of `messages`, in portions within the limits. */
-export function inPortions(limits: Limits, messages: Messages): readonly Messages[] {
-  const portions: Messages[] = [];
+/** All of this node's `messages` for other nodes, in portions within the limits. */
+export function spreadsOf(limits: Limits, messages: Messages): readonly Spread[] {
+  const portions: Spread[] = [];
   let at = 0;
   while (at < messages.contents.length) {
     const contents = fitting(limits, messages.contents.slice(at, at + limits.messagesPerRoundMax));
-    portions.push({ ...messages, first: messages.first + at, contents });
+    portions.push({ type: "messages", life: messages.life, first: messages.first + at, contents });
     at += contents.length;
   }
   return portions;

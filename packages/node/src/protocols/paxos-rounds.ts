@@ -65,6 +65,7 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
       goneAfterHeartbeats: Math.ceil(silentHeartbeats / 2),
       // Connections only lose messages when they break. Otherwise these are slow, and a repetition makes them slower.
       resendAfterHeartbeats: 2 * Math.ceil(setup.electionMs / setup.heartbeatMs),
+      resendsAll: true,
     });
   },
 

@@ -31,6 +31,7 @@ class Cluster {
     const own = { ...setup, self, voters };
     const store = new ReplicatedStore<S>({
       ...IDLE,
+      pendingMax: 1_000,
       runnable,
       protocol: runnable.protocol,
       setup: own,
@@ -212,6 +213,25 @@ test("paxos-rounds: a member that has lagged votes again while writes go on, so 
   await cluster.pass(5 * STEP_MS, write);
   await cluster.pass(setup.electionMs / 4);
   expect(cluster.outcomes).toEqual(Array(30).fill("done"));
+});
+
+test("paxos-rounds: a replaced coordinator gets more writes through than a round takes, while another member writes", async () => {
+  const { leader, next } = await start("paxos-rounds");
+  const count = 3 * setup.commandsPerMessageMax;
+  cluster.cutOff.add(leader);
+  for (let made = 0; made < count; made += 1) cluster.write(leader);
+  await cluster.pass(1.5 * setup.electionMs);
+  expect(cluster.at(next).view.leader).toBe(next);
+  cluster.cutOff.clear();
+  await cluster.pass(
+    setup.electionMs / 2,
+    () =>
+      void cluster
+        .at(next)
+        .propose(put("other"))
+        .catch(() => undefined),
+  );
+  expect(cluster.outcomes).toEqual(Array(count).fill("done"));
 });
 
 test.each(["the coordinator", "another member"])(
