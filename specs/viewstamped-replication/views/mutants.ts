@@ -6,6 +6,7 @@ const config = "../../../packages/core/src/viewstamped-replication/config.ts";
 const deliver = "../../../packages/core/src/leader-log/deliver.ts";
 const getState = "../../../packages/core/src/viewstamped-replication/get-state.ts";
 const index = "../../../packages/core/src/viewstamped-replication/index.ts";
+const parts = "../../../packages/core/src/viewstamped-replication/parts.ts";
 const primary = "../../../packages/core/src/viewstamped-replication/primary.ts";
 const reads = "../../../packages/core/src/viewstamped-replication/reads.ts";
 const requests = "../../../packages/core/src/viewstamped-replication/requests.ts";
@@ -198,6 +199,16 @@ export default mutants([
     replace: `delivering(log, Math.max(log.before, commitIndex - 1), index);`,
     parameters: { silences: 0, commands: 2 },
     property: "totalOrderBroadcast",
+  },
+  {
+    id: "same-part",
+    about: "Each part of the log that is sent ahead has the operations that the backup has asked for.",
+    source: "packages/core/src/viewstamped-replication/README.md",
+    file: parts,
+    find: `batch(config, log, end + 1)`,
+    replace: `batch(config, log, after + 1)`,
+    parameters: { nodes: 2, silences: 0, commands: 3, clients: 1, batch: 1, parts: 2 },
+    property: "normalLogsAgree",
   },
   ...guardMutants,
 ]);

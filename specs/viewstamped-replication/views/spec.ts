@@ -56,6 +56,11 @@ export default spec({
     stops: integer("nodes that stop and don't restart", { min: 0, max: 1, default: 0 }),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
     batch: integer("operations per message, at most", { min: 1, max: 4, default: 4 }),
+    parts: integer("parts of a log that are under way to a backup, at most; 0 without that option", {
+      min: 0,
+      max: 3,
+      default: 0,
+    }),
     order: choice("whether links keep the order of messages", ["none", "fifo"]),
     claim: choice("whether every broadcast is also claimed to be delivered in the end", ["safety", "progress"]),
   },
@@ -64,7 +69,8 @@ export default spec({
     const [first, , third] = nodes;
     const asked = nodes.slice(0, given.clients);
     const commands = ["x", "y", "z"].slice(0, given.commands);
-    const options = { polls: given.polls, entriesPerMessageMax: given.batch };
+    const parts = given.parts === 0 ? {} : { partsInflightMax: given.parts };
+    const options = { polls: given.polls, entriesPerMessageMax: given.batch, ...parts };
     const isLost = given.disks === "lost";
     const members = given.begin === "new" ? nodesOf(nodes, options) : nodesInView1(nodes, options);
     return cluster<ViewstampedReplication, Histories>({

@@ -29,7 +29,7 @@ const clusters: fc.Arbitrary<readonly Member<ViewstampedReplication>[]> = fc.one
   fc.constant(vrMembers(["a"])),
   { arbitrary: fc.constant(vrMembers(["a", "b"], { ...LOW, silentHeartbeats: 3 })), weight: 3 },
   // Not in alphabetical order.
-  { arbitrary: fc.constant(vrMembers(["c", "a", "b"], { ...LOW, polls: true })), weight: 3 },
+  { arbitrary: fc.constant(vrMembers(["c", "a", "b"], { ...LOW, polls: true, partsInflightMax: 2 })), weight: 3 },
   { arbitrary: fc.constant(vrMembers(["a", "b", "c"], {}, ["c"])), weight: 2 },
   fc.constant(vrMembers(["a", "b", "c", "d", "e"], { polls: true })),
 );

@@ -20,6 +20,11 @@ export type VrOptions = FlowOptions & {
    * order of messages. Where heartbeats overtake others, messages may just be slow. `reportLoss` does not wait for it.
    */
   readonly resendAfterHeartbeats?: number;
+  /**
+   * How many messages with parts of the log a primary has under way to a backup that has asked for them. By default one, which is
+   * too slow for a backup to catch up if clients write more than one message holds in each round trip.
+   */
+  readonly partsInflightMax?: number;
   /** After this many heartbeats without answers from a majority, a primary gives up. Default: 10. */
   readonly silentHeartbeats?: number;
   /**
@@ -46,9 +51,14 @@ export function vrConfig(options: VrOptions): Config {
   if (!Number.isSafeInteger(disk) || disk < 0) {
     throw new RangeError(`disk is ${disk}, and has to be a safe integer of at least 0.`);
   }
-  const heartbeats = { resendAfterHeartbeats, silentHeartbeats };
-  assertPositive(heartbeats);
-  return { self, cluster, nodes, polls, disk, ...flowLimits(options), ...heartbeats };
+  const { partsInflightMax } = options;
+  const counts = {
+    resendAfterHeartbeats,
+    silentHeartbeats,
+    ...(partsInflightMax === undefined ? {} : { partsInflightMax }),
+  };
+  assertPositive(counts);
+  return { self, cluster, nodes, polls, disk, ...flowLimits(options), ...counts };
 }
 
 /** The number of nodes that are more than half of all: f + 1 of 2f + 1. Any two majorities have a node in common. */

@@ -5,7 +5,18 @@ import { chunkCount, lastIndex, NO_CHUNKS } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
 import { isNormal, leaderOf, send, unchanged, withRole, withTransfer } from "./effects.ts";
 import type { GetState } from "./messages.ts";
-import type { Config, OpNumber, Snapshot, Transfer, ViewstampedReplication, VrState, VrStep } from "./types.ts";
+import { nextParts, partsAfter, withoutParts } from "./parts.ts";
+import { toEach } from "./replication.ts";
+import type {
+  Config,
+  OpNumber,
+  Progress,
+  Snapshot,
+  Transfer,
+  ViewstampedReplication,
+  VrState,
+  VrStep,
+} from "./types.ts";
 
 /** Asks `from` for everything that this node lacks, or goes on where an earlier answer has ended. */
 export function getState(config: Config, state: VrState, from: NodeId): VrStep {
@@ -32,7 +43,13 @@ function newTransfer({ durable, volatile }: VrState, from: NodeId): Transfer {
 export function onGetState(config: Config, state: VrState, from: NodeId, message: GetState): VrStep {
   const primary = leaderOf(state);
   if (primary === null && ownerOf(config.nodes, message.view) !== from) return unchanged(state);
-  return sendLog(config, state, from, message, lastIndex(state.durable.log));
+  const { log } = state.durable;
+  const { after } = message;
+  const isInParts = (of: Progress): boolean =>
+    of.node === from && (after >= log.before || partsAfter(of, after).ends.length > 0);
+  return config.partsInflightMax !== undefined && primary?.progress.some(isInParts) === true
+    ? toEach(state, (of) => (of.node === from ? nextParts(config, state, of, after) : { progress: of, messages: [] }))
+    : sendLog(config, state, from, message, lastIndex(log));
 }
 
 /** Sends operations up to `through`, or a snapshot in place of those that were compacted. */
@@ -48,7 +65,9 @@ export function sendLog(config: Config, state: VrState, from: NodeId, message: G
   if (primary === null) return { state, effects };
   // The answers bring everything up to here, so `prepare` goes on after it.
   const progress = primary.progress.map((of) => {
-    return of.node === from ? { ...of, sent: lastIndex(log), inflight: [], silent: 0, snapshot: sending } : of;
+    return of.node === from
+      ? { ...withoutParts(of), sent: lastIndex(log), inflight: [], silent: 0, snapshot: sending }
+      : of;
   });
   return { state: withRole(state, { ...primary, progress }), effects };
 }

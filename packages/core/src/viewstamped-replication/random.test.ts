@@ -29,6 +29,10 @@ const clusters: readonly (readonly [string, Case<ViewstampedReplication>])[] = [
   ["two nodes", { subject, members: vrMembers(["a", "b"], SMALL) }],
   ["three nodes with small limits", three],
   ["three nodes that ask first", { subject, members: vrMembers(["a", "b", "c"], { ...SMALL, polls: true }) }],
+  [
+    "three nodes with several parts of a log under way",
+    { subject, members: vrMembers(["a", "b", "c"], { ...SMALL, entriesPerMessageMax: 1, partsInflightMax: 3 }) },
+  ],
   ["five nodes", { subject, members: vrMembers(["a", "b", "c", "d", "e"]) }],
 ];
 

@@ -6,10 +6,17 @@ import type { NodeId, Send } from "../protocol.ts";
 import { othersOf } from "./config.ts";
 import { leaderOf, send, unchanged, withRole } from "./effects.ts";
 import type { Commit } from "./messages.ts";
-import type { Config, Primary, Progress, ReportLoss, ViewstampedReplication, VrState, VrStep } from "./types.ts";
-
-/** The next messages to a backup, and the primary's data about it afterwards. */
-export type Sending = { readonly progress: Progress; readonly messages: readonly Send<ViewstampedReplication>[] };
+import { withoutParts } from "./parts.ts";
+import type {
+  Config,
+  Primary,
+  Progress,
+  ReportLoss,
+  Sending,
+  ViewstampedReplication,
+  VrState,
+  VrStep,
+} from "./types.ts";
 
 /** Sends to each backup the operations that may be sent now. They leave while the primary's own disk writes. */
 export function flowToAll(config: Config, state: VrState): VrStep {
@@ -82,6 +89,9 @@ export function sendRound(config: Config, state: VrState, isHeartbeat: boolean):
 
 /** Each end of a broken connection repeats the message that makes the other one complete what is missing. */
 export function onReportLoss(config: Config, state: VrState, { node }: ReportLoss): VrStep {
-  if (leaderOf(state) === null || !othersOf(config).includes(node)) return unchanged(state);
-  return { state, effects: [commitMessage(config, state, node, { isLost: true })] };
+  return toEach(state, (progress) => {
+    return progress.node === node
+      ? { progress: withoutParts(progress), messages: [commitMessage(config, state, node, { isLost: true })] }
+      : { progress, messages: [] };
+  });
 }

@@ -1,7 +1,7 @@
 import type { FlowLimits, KnownRead, LeaderReads } from "../leader-log/index.ts";
 import type { Log, ReceivedChunks } from "../log/index.ts";
 import type { Plain } from "../plain/plain.ts";
-import type { Effect, Input, NodeId, Signature, State, Step } from "../protocol.ts";
+import type { Effect, Input, NodeId, Send, Signature, State, Step } from "../protocol.ts";
 import type { Broadcast, Compact, Deliver, Read, Readable, Refused, Restore } from "../total-order/index.ts";
 import type { Message } from "./messages.ts";
 
@@ -91,7 +91,15 @@ export type Progress = {
   readonly silent: number;
   /** The snapshot that it is getting. It stays the same, even if the primary compacts its log again. */
   readonly snapshot: Snapshot | null;
+  /** Only with `partsInflightMax`, once it has asked for operations. */
+  readonly parts?: Parts;
 };
+
+/** The `newState` messages under way to a backup: the last operation of each, and whether the last one has reached the end of the log. */
+export type Parts = { readonly ends: readonly OpNumber[]; readonly isWhole: boolean };
+
+/** The next messages to a backup, and the primary's data about it afterwards. */
+export type Sending = { readonly progress: Progress; readonly messages: readonly Send<ViewstampedReplication>[] };
 
 export type Primary = {
   readonly type: "primary";
@@ -210,6 +218,7 @@ export type Config = FlowLimits & {
   readonly resendAfterHeartbeats: number;
   readonly silentHeartbeats: number;
   readonly disk: number;
+  readonly partsInflightMax?: number;
 };
 
 /** Total order broadcast by Viewstamped Replication Revisited. */

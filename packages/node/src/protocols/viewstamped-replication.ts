@@ -59,6 +59,7 @@ export const viewstampedReplicationRunnable: Runnable<ViewstampedReplication> = 
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: setup.bytesPerMessageMax,
       ...UNDER_WAY,
+      partsInflightMax: UNDER_WAY.chunksInflightMax,
       uncommittedMax: 16_384,
       // The transport reports lost messages, so missing operations are only slow.
       resendAfterHeartbeats: 64,

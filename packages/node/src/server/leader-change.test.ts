@@ -3,7 +3,7 @@
 import { nodeId } from "@quorate/core";
 import type { NodeId, Plain, Signature } from "@quorate/core";
 import { afterEach, expect, test } from "vitest";
-import type { Runnable } from "../protocols/index.ts";
+import type { ProtocolSetup, Runnable } from "../protocols/index.ts";
 import { loadProtocol } from "../protocols/load.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { revisionOf } from "../store/index.ts";
@@ -27,8 +27,8 @@ class Cluster {
   isLost = (_to: NodeId, _message: Plain) => false;
   #onTheWay: (() => void)[] = [];
 
-  add<S extends Signature>(runnable: Runnable<S>, self: NodeId): void {
-    const own = { ...setup, self, voters };
+  add<S extends Signature>(runnable: Runnable<S>, own: ProtocolSetup): void {
+    const { self } = own;
     const store = new ReplicatedStore<S>({
       ...IDLE,
       pendingMax: 1_000,
@@ -92,10 +92,10 @@ afterEach(() => {
 });
 
 /** Starts the cluster, and returns its leader and the others. */
-async function start(protocol: string) {
+async function start(protocol: string, change: Partial<ProtocolSetup> = {}) {
   cluster = new Cluster();
   const use = (await loadProtocol(protocol)) ?? expect.fail(`${protocol} is unknown`);
-  use((runnable) => voters.forEach((self) => cluster.add(runnable, self)));
+  use((runnable) => voters.forEach((self) => cluster.add(runnable, { ...setup, ...change, self, voters })));
   await cluster.pass(3 * setup.electionMs);
   const leader = voters.find((node) => cluster.at(node).view.leader === node) ?? expect.fail("no leader");
   const [next = leader, other = leader] = voters.filter((node) => node !== leader);
@@ -247,6 +247,22 @@ test.each(["the coordinator", "another member"])(
     expect(cluster.outcomes).toEqual(["done", "done", "done"]);
     await cluster.pass(2 * setup.electionMs);
     expect(voters.map((node) => cluster.at(node).view.leader)).toEqual([leader, leader, leader]);
+  },
+);
+
+test.each(electing)(
+  "%s: a member that lags catches up while more is written than one message holds in a round trip",
+  async (protocol) => {
+    const { leader, other } = await start(protocol, { commandsPerMessageMax: 4 });
+    const write = () => {
+      for (let made = 0; made < 4; made += 1) cluster.write(leader);
+    };
+    cluster.cutOff.add(other);
+    await cluster.pass(15 * STEP_MS, write);
+    cluster.cutOff.clear();
+    cluster.at(leader).reportLoss(other);
+    await cluster.pass(20 * STEP_MS, write);
+    expect(cluster.at(leader).applied - cluster.at(other).applied).toBeLessThanOrEqual(8);
   },
 );
 
