@@ -45,8 +45,9 @@ export function onGetState(config: Config, state: VrState, from: NodeId, message
   if (primary === null && ownerOf(config.nodes, message.view) !== from) return unchanged(state);
   const { log } = state.durable;
   const { after } = message;
-  const isInParts = (of: Progress): boolean =>
-    of.node === from && (after >= log.before || partsAfter(of, after).ends.length > 0);
+  const canSend = (of: Progress): boolean =>
+    after >= log.before || (partsAfter(config, of, after)?.ends.length ?? 0) > 0;
+  const isInParts = (of: Progress): boolean => of.node === from && canSend(of);
   return config.partsInflightMax !== undefined && primary?.progress.some(isInParts) === true
     ? toEach(state, (of) => (of.node === from ? nextParts(config, state, of, after) : { progress: of, messages: [] }))
     : sendLog(config, state, from, message, lastIndex(log));

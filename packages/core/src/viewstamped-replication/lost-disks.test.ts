@@ -52,6 +52,10 @@ const five: Case<ViewstampedReplication> = { subject, members: vrMembers(["a", "
 test.each([
   ["three nodes, one of which loses disks,", three],
   ["five nodes, two of which lose disks,", five],
+  [
+    "three nodes with several parts of a log under way",
+    { subject, members: vrMembers(["a", "b", "c"], { ...SMALL, entriesPerMessageMax: 1, partsInflightMax: 3 }) },
+  ],
 ])("%s deliver the same commands in the same order, and again once the faults end", (_name, cluster) => {
   demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
 });

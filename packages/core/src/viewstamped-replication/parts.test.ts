@@ -7,17 +7,23 @@ import {
   b,
   broadcast,
   c,
+  command,
   configOf,
   from,
   getState,
   leading,
+  message,
+  newState,
   prepareOk,
   request,
   sent,
+  timeout,
 } from "../conformance/viewstamped-replication-scenario.ts";
+import type { NodeId } from "../protocol.ts";
+import { leaderOf } from "./index.ts";
 import type { VrStep } from "./index.ts";
 
-const config = configOf(a, { entriesPerMessageMax: 1, partsInflightMax: 3 });
+const config = configOf(a, { entriesPerMessageMax: 1, partsInflightMax: 3, silentHeartbeats: 3 });
 /** The primary has committed seven operations, of which c has none. */
 const busy = after(config, leading(config), broadcast("1", "2", "3", "4", "5", "6", "7"), from(b, 1, prepareOk(7)));
 
@@ -45,13 +51,53 @@ test("a question also stands for earlier ones that were lost", () => {
   expect(toBackup(asked(busy, 0, 1, 3))).toEqual(["newState 4", "newState 5"]);
 });
 
-test("a second question for the same place begins again", () => {
-  expect(toBackup(asked(busy, 0, 1, 2, 2))).toEqual(["newState 2"]);
+/** So many heartbeats of the primary, which these backups answer. */
+function heartbeats(step: VrStep, count: number, ...answering: readonly NodeId[]): VrStep {
+  const answers = answering.map((node) => from(node, 1, prepareOk(0)));
+  return after(config, step, ...Array.from({ length: count }, () => [timeout("heartbeat"), ...answers]).flat());
+}
+
+test("a repeated question is ignored while parts arrive, and begins again if none has for long", () => {
+  const open = asked(busy, 0, 1, 2);
+  expect(toBackup(asked(heartbeats(open, 2, b, c), 2))).toEqual([]);
+  expect(toBackup(asked(heartbeats(open, 3, b, c), 2))).toEqual(["newState 2"]);
+  expect(toBackup(asked(heartbeats(open, 3, b, c), 3, 3))).toEqual([]);
 });
 
-test("so does the first question after a reported loss", () => {
+test("a question for a place where no part ends begins again", () => {
+  expect(toBackup(asked(busy, 0, 1, 2, 0))).toEqual(["newState 0"]);
+});
+
+test("so does the first question of a backup that was silent, since it may have dropped parts", () => {
+  const open = asked(busy, 0, 1);
+  expect(toBackup(asked(heartbeats(open, 3, b), 2))).toEqual(["newState 2"]);
+  expect(toBackup(asked(heartbeats(open, 3, b, c), 2))).toEqual(["newState 4"]);
+});
+
+test("and the first question after a reported loss", () => {
   const lost = after(config, asked(busy, 0, 1), request({ type: "reportLoss", node: c }));
   expect(toBackup(asked(lost, 2))).toEqual(["newState 2"]);
+});
+
+test("a backup that has gone on without asking has dropped its transfer, and is told to begin again", () => {
+  const open = asked(busy, 0, 1);
+  expect(toBackup(after(config, open, from(c, 1, prepareOk(1))))).toEqual([]);
+  const dropped = after(config, open, from(c, 1, prepareOk(2)));
+  expect(sent(dropped.effects)).toMatchObject([[c, { type: "commit", isLost: true }]]);
+  expect(toBackup(asked(dropped, 2))).toEqual(["newState 2"]);
+});
+
+test("a backup that asks is not silent", () => {
+  expect(toBackup(asked(heartbeats(asked(heartbeats(asked(busy, 0, 1), 2, b), 2), 2, b), 3))).toEqual(["newState 5"]);
+});
+
+test("a part says what is committed, and where the log ends", () => {
+  const longer = after(config, asked(busy, 0), broadcast("8"));
+  expect(sent(asked(longer, 1).effects)[0]).toEqual([c, message(1, newState(1, [command(1, "2")], 7, 8))]);
+});
+
+test("prepare goes on beside the first part, so that a backup that has dropped its transfer notices the gap", () => {
+  expect(toBackup(after(config, asked(busy, 0), broadcast("8")))).toEqual(["prepare 7"]);
 });
 
 test("after the part that reaches the end of the log, only prepare brings operations", () => {
@@ -62,12 +108,10 @@ test("after the part that reaches the end of the log, only prepare brings operat
   expect(toBackup(after(config, later, broadcast("9")))).toEqual(["prepare 8"]);
 });
 
-test("prepare goes on after the last part, even if too many were unanswered", () => {
-  const few = { ...config, inflightMax: 1 };
-  const ask = (known: number) => from(c, 1, getState(known));
-  const blocked = after(few, asked(busy, 0, 1), broadcast("8"), ask(2), broadcast("9"));
-  expect(toBackup(blocked)).toEqual([]);
-  expect(toBackup(after(few, blocked, ...[3, 4, 5, 6].map(ask), broadcast("10")))).toEqual(["prepare 9"]);
+test("prepare waits while more parts are to come, and goes on after the last one", () => {
+  const longer = after(config, asked(busy, 0, 1), broadcast("8"));
+  expect(toBackup(longer)).toEqual([]);
+  expect(toBackup(after(config, asked(longer, 2, 3, 4, 5), broadcast("9")))).toEqual(["prepare 8"]);
 });
 
 test("a backup that has all parts and then lacks more is answered", () => {
@@ -85,6 +129,24 @@ test("a compaction of what is under way does not end the transfer", () => {
 test("after a compaction of more, the snapshot follows when those parts have arrived", () => {
   expect(toBackup(asked(compacted(6), 2))).toEqual([]);
   expect(toBackup(asked(compacted(6), 2, 3, 4))).toEqual(["newSnapshot"]);
+});
+
+test("a snapshot ends the parts, and is forgotten when they begin again", () => {
+  const ofBackup = ({ state }: VrStep) => leaderOf(state)?.progress.find(({ node }) => node === c);
+  const restoring = asked(compacted(6), 2, 3, 4);
+  expect(ofBackup(restoring)).not.toHaveProperty("parts");
+  expect(ofBackup(asked(restoring, 6))).toMatchObject({ snapshot: null, parts: { ends: [7] } });
+});
+
+test("parts for one backup don't keep another from getting a snapshot", () => {
+  const { effects } = after(config, compacted(6), from(b, 1, getState(2)));
+  expect(sent(effects).map(([to, { type }]) => [to, type])).toEqual([[b, "newSnapshot"]]);
+});
+
+test("without the option, neither the configuration nor the state has a new field, so that earlier recordings still match", () => {
+  const plain = configOf(a, { entriesPerMessageMax: 1 });
+  const inputs = [from(c, 1, getState(0)), timeout("heartbeat"), request({ type: "reportLoss", node: b })];
+  expect(JSON.stringify([plain, after(plain, busy, ...inputs).state])).not.toContain("parts");
 });
 
 test("the option has to be positive", () => {

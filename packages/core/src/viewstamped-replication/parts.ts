@@ -9,17 +9,16 @@ import type { Send } from "../protocol.ts";
 import { send } from "./effects.ts";
 import type { Config, OpNumber, Parts, Progress, Sending, ViewstampedReplication, VrState } from "./types.ts";
 
-const NO_PARTS: Parts = { ends: [], isWhole: false };
-
-/** The parts that are still under way when the backup asks for what follows `after`. A second such question shows that they are lost. */
-export function partsAfter({ parts = NO_PARTS }: Progress, after: OpNumber): Parts {
+/** The transfer after the backup has asked for what follows `after`. Null if it has to begin, or to begin again. */
+export function partsAfter({ silentHeartbeats }: Config, { parts, silent }: Progress, after: OpNumber): Parts | null {
+  // A backup that was silent, perhaps because its disk hung, may have dropped parts.
+  if (parts === undefined || silent === silentHeartbeats) return null;
+  // A backup may repeat its question while the parts are only slow.
+  if (after === parts.after) return parts.phase !== "first" && parts.waited < silentHeartbeats ? parts : null;
   const ends = parts.ends.filter((end) => end > after);
-  return parts.ends.includes(after) && ends.length > 0 ? { ...parts, ends } : NO_PARTS;
-}
-
-/** The next question of the backup begins the transfer again. */
-export function withoutParts(progress: Progress): Progress {
-  return progress.parts === undefined ? progress : { ...progress, parts: NO_PARTS };
+  const isOver = parts.phase === "last" && ends.length === 0;
+  const phase = parts.phase === "last" ? "last" : "more";
+  return parts.ends.includes(after) && !isOver ? { phase, after, ends, waited: 0 } : null;
 }
 
 /** The parts that may follow those under way. If these end in what was compacted since, the backup gets a snapshot after them. */
@@ -27,22 +26,37 @@ export function nextParts(config: Config, state: VrState, progress: Progress, af
   const { log } = state.durable;
   const { commitNumber } = state.volatile;
   const opNumber = lastIndex(log);
-  const underWay = partsAfter(progress, after);
-  // After a broken connection the same question comes several times, so more than one part is only sent once one has arrived.
-  const max = progress.parts?.ends.includes(after) === true ? (config.partsInflightMax ?? 1) : 1;
+  const underWay = partsAfter(config, progress, after);
+  const max = underWay === null ? 1 : (config.partsInflightMax ?? 1);
   const messages: Send<ViewstampedReplication>[] = [];
-  let { ends, isWhole } = underWay;
-  let end = ends.at(-1) ?? after;
-  while (!isWhole && end >= log.before && ends.length < max) {
+  let parts: Parts = underWay ?? { phase: "first", after, ends: [], waited: 0 };
+  let end = parts.ends.at(-1) ?? after;
+  while (parts.phase !== "last" && end >= log.before && parts.ends.length < max) {
     const entries = batch(config, log, end + 1);
     messages.push(
       send(config, state, progress.node, { type: "newState", after: end, entries, opNumber, commitNumber }),
     );
     end += entries.length;
-    ends = [...ends, end];
-    isWhole = end >= opNumber;
+    parts = {
+      ...parts,
+      ends: [...parts.ends, end],
+      phase: underWay !== null && end >= opNumber ? "last" : parts.phase,
+    };
   }
-  // `prepare` goes on after the last part. Before that it only makes a backup ask that has stopped to do so.
-  const prepares = underWay === NO_PARTS || isWhole !== underWay.isWhole ? { sent: opNumber, inflight: [] } : {};
-  return { progress: { ...progress, ...prepares, silent: 0, snapshot: null, parts: { ends, isWhole } }, messages };
+  // The parts bring everything up to here, so `prepare` goes on after it.
+  const prepares = messages.length > 0 ? { sent: opNumber, inflight: [] } : {};
+  return { progress: { ...progress, ...prepares, silent: 0, snapshot: null, parts }, messages };
+}
+
+/** After a heartbeat of the primary. */
+export function waitingLonger({ silentHeartbeats }: Config, progress: Progress): Progress {
+  const { parts } = progress;
+  return parts === undefined
+    ? progress
+    : { ...progress, parts: { ...parts, waited: Math.min(parts.waited + 1, silentHeartbeats) } };
+}
+
+/** The next question of the backup begins the transfer again. */
+export function withoutParts({ parts: _forgotten, ...progress }: Progress): Progress {
+  return progress;
 }

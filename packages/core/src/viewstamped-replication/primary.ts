@@ -6,6 +6,7 @@ import { majorityOf } from "./config.ts";
 import { andThen, leaderOf, setTimer, unchanged, withRole } from "./effects.ts";
 import { commitTo } from "./entries.ts";
 import type { PrepareOk } from "./messages.ts";
+import { waitingLonger, withoutParts } from "./parts.ts";
 import { confirmReads, startRound } from "./reads.ts";
 import { announce, commitMessage, flowToAll, sendRound, toEach } from "./replication.ts";
 import { changeRole, UNLED } from "./roles.ts";
@@ -20,8 +21,10 @@ export function onPrepareOk(config: Config, state: VrState, from: NodeId, messag
     toEach(state, (of) => {
       if (of.node !== from) return { progress: of, messages: [] };
       const { inflight, snapshot } = of;
+      // In a transfer it asks after each part. If it has got further, it has ended the transfer, or dropped it for a late `prepare`.
+      const isPastParts = opNumber > (of.parts?.after ?? Infinity);
       const progress = {
-        ...of,
+        ...(isPastParts ? withoutParts(of) : of),
         match: Math.max(of.match, opNumber),
         sent: Math.max(of.sent, opNumber),
         inflight: inflight.filter((last) => last > opNumber),
@@ -31,7 +34,8 @@ export function onPrepareOk(config: Config, state: VrState, from: NodeId, messag
       };
       // It has been silent, perhaps because its disk hung. Then it took nothing, and lacks what was sent.
       const isBack = of.silent === config.silentHeartbeats;
-      return { progress, messages: isBack ? [commitMessage(config, state, from, { isLost: true })] : [] };
+      const isLost = isBack || (isPastParts && of.parts?.phase === "more");
+      return { progress, messages: isLost ? [commitMessage(config, state, from, { isLost })] : [] };
     }),
     (next) => advanceCommit(config, next),
     (next) => flowToAll(config, next),
@@ -74,7 +78,7 @@ export function leadOn(config: Config, state: VrState): VrStep {
   const { silentHeartbeats } = config;
   const progress = primary.progress.map((of) => {
     const silent = Math.min(of.silent + 1, silentHeartbeats);
-    return { ...of, silent, snapshot: silent === silentHeartbeats ? null : of.snapshot };
+    return { ...waitingLonger(config, of), silent, snapshot: silent === silentHeartbeats ? null : of.snapshot };
   });
   const answering = progress.filter(({ silent }) => silent < silentHeartbeats).length + 1;
   if (answering < majorityOf(config)) return changeRole(config, state, UNLED);

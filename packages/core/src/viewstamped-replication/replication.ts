@@ -53,7 +53,7 @@ function flow(config: Config, state: VrState, progress: Progress): Sending {
   const messages: Send<ViewstampedReplication>[] = [];
   let { inflight } = progress;
   let sent = Math.max(progress.sent, log.before);
-  while (sent < lastIndex(log) && inflight.length < config.inflightMax) {
+  while (progress.parts?.phase !== "more" && sent < lastIndex(log) && inflight.length < config.inflightMax) {
     const commands = batch(config, log, sent + 1).flatMap((entry) => (entry.type === "command" ? [entry.command] : []));
     // The last operation of an epoch is not a command, so the backups ask for it.
     if (commands.length === 0) break;

@@ -95,8 +95,22 @@ export type Progress = {
   readonly parts?: Parts;
 };
 
-/** The `newState` messages under way to a backup: the last operation of each, and whether the last one has reached the end of the log. */
-export type Parts = { readonly ends: readonly OpNumber[]; readonly isWhole: boolean };
+/**
+ * The `newState` messages under way to a backup. The phases:
+ *
+ * - first: one part, since after a broken connection the same question comes several times
+ * - more: a part has arrived. Several are under way, and `prepare` waits
+ * - last: the last part has reached the end of the log, and `prepare` goes on
+ */
+export type Parts = {
+  readonly phase: "first" | "more" | "last";
+  /** The operation after which the backup has last asked. */
+  readonly after: OpNumber;
+  /** The last operation of each part. */
+  readonly ends: readonly OpNumber[];
+  /** The heartbeats since a part has arrived, up to `silentHeartbeats`. */
+  readonly waited: number;
+};
 
 /** The next messages to a backup, and the primary's data about it afterwards. */
 export type Sending = { readonly progress: Progress; readonly messages: readonly Send<ViewstampedReplication>[] };
