@@ -4,12 +4,12 @@ import { lastIndex } from "../log/index.ts";
 import type { NodeId, Signature } from "../protocol.ts";
 import { isSame } from "../plain/same.ts";
 import { askFor } from "./catch-up.ts";
-import { isProposer, timeoutOf, shouldCoordinate } from "./coordinator.ts";
+import { timeoutOf, shouldCoordinate } from "./coordinator.ts";
 import { andThen, sendToOthers, unchanged, withVolatile } from "./effects.ts";
 import { broadcast } from "./requests.ts";
 import { propose } from "./round.ts";
+import { spreadAgain } from "./spread.ts";
 import type { Alive, CatchUp, Context, RoundsConfig, RoundsState, RoundsStep } from "./types.ts";
-import { fitting, spreadsOf } from "./undelivered.ts";
 
 /** The timer `heartbeat`: counts the time without progress, and proposes or takes over if it was too long. */
 export function onHeartbeat<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {
@@ -39,20 +39,6 @@ function waitedLonger<C extends Signature>(
 
 function waitingLonger({ resendAfterHeartbeats }: RoundsConfig<unknown>, catchUp: CatchUp | null): CatchUp | null {
   return catchUp === null ? null : { ...catchUp, silent: Math.min(catchUp.silent + 1, resendAfterHeartbeats) };
-}
-
-/** Sends this node's undelivered messages again, or the first of them, if they may be lost, unless it proposes them itself. */
-function spreadAgain<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {
-  const { config } = context;
-  const own = state.volatile.undelivered.find(({ from }) => from === config.self);
-  const isSpread = own !== undefined && !isProposer<C>(config, state);
-  const sinceSpread = isSpread ? state.volatile.sinceSpread + 1 : 0;
-  if (!isSpread || sinceSpread < config.resendAfterHeartbeats) {
-    return { state: withVolatile(state, { sinceSpread }), effects: [] };
-  }
-  const due = config.resendsAll === true ? own : { ...own, contents: fitting(config, own.contents) };
-  const effects = spreadsOf(config, due).flatMap((spread) => sendToOthers(context, spread));
-  return { state: withVolatile(state, { sinceSpread: 0 }), effects };
 }
 
 function takeOver<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {

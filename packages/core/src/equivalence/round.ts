@@ -9,7 +9,8 @@ import type { Effect, Input, NodeId, Signature, Step } from "../protocol.ts";
 import { coordinates, isGone, isProposer } from "./coordinator.ts";
 import { andThen, send, unchanged, withVolatile } from "./effects.ts";
 import { entriesOf, positionAfter } from "./position.ts";
-import type { Context, Entry, Index, Rounds, RoundsConfig, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
+import { sinceSpreadAfter, spreadHeldBack } from "./spread.ts";
+import type { Context, Entry, Index, Rounds, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
 import { proposalOf, stillUndelivered } from "./undelivered.ts";
 import { messagesIn } from "./validation.ts";
 import { canWait } from "./writes.ts";
@@ -101,20 +102,13 @@ export function deliver<C extends Signature>(
       ...volatile,
       position,
       waited: isTakingOver ? volatile.waited : 0,
-      // A new coordinator may lack this node's messages, so the next heartbeat repeats them.
-      sinceSpread: isReplaced
-        ? context.config.resendAfterHeartbeats
-        : sinceSpreadAfter(context.config, volatile.sinceSpread, entries),
+      sinceSpread: sinceSpreadAfter(context.config, volatile.sinceSpread, entries, isReplaced),
       ahead: canWait(context, state) ? durable : null,
     },
   };
-  return enterRound(context, delivered, next, outputs);
-}
-
-/** With `resendsAll`, a node's delivered messages show that the others get them. A repetition that is due stays so. */
-function sinceSpreadAfter(config: RoundsConfig<unknown>, sinceSpread: number, entries: readonly Entry[]): number {
-  const canRestart = config.resendsAll === true && sinceSpread < config.resendAfterHeartbeats;
-  return canRestart && entries.some(({ from }) => from === config.self) ? 0 : sinceSpread;
+  const entered = enterRound(context, delivered, next, outputs);
+  const hasHeldBack = isReplaced && isProposer<C>(context.config, state);
+  return hasHeldBack ? andThen(entered, (replaced) => spreadHeldBack(context, replaced)) : entered;
 }
 
 /**
