@@ -74,6 +74,11 @@ test("so does the first question of a backup that was silent, since it may have 
   expect(toBackup(asked(heartbeats(open, 3, b, c), 2))).toEqual(["newState 4"]);
 });
 
+test("also if that backup has answered a heartbeat before it asks", () => {
+  const back = after(config, heartbeats(asked(busy, 0, 1), 3, b), from(c, 1, prepareOk(1)));
+  expect(toBackup(asked(back, 2))).toEqual(["newState 2"]);
+});
+
 test("and the first question after a reported loss", () => {
   const lost = after(config, asked(busy, 0, 1), request({ type: "reportLoss", node: c }));
   expect(toBackup(asked(lost, 2))).toEqual(["newState 2"]);

@@ -11,7 +11,7 @@ import type { Config, OpNumber, Parts, Progress, Sending, ViewstampedReplication
 
 /** The transfer after the backup has asked for what follows `after`. Null if it has to begin, or to begin again. */
 export function partsAfter({ silentHeartbeats }: Config, { parts, silent }: Progress, after: OpNumber): Parts | null {
-  // A backup that was silent, perhaps because its disk hung, may have dropped parts.
+  // A backup that was silent, perhaps because its disk hung, may have dropped parts. `onPrepareOk` has the same rule.
   if (parts === undefined || silent === silentHeartbeats) return null;
   // A backup may repeat its question while the parts are only slow.
   if (after === parts.after) return parts.phase !== "first" && parts.waited < silentHeartbeats ? parts : null;
@@ -43,7 +43,7 @@ export function nextParts(config: Config, state: VrState, progress: Progress, af
       phase: underWay !== null && end >= opNumber ? "last" : parts.phase,
     };
   }
-  // The parts bring everything up to here, so `prepare` goes on after it.
+  // The parts will bring everything up to here, so the next `prepare` begins after it.
   const prepares = messages.length > 0 ? { sent: opNumber, inflight: [] } : {};
   return { progress: { ...progress, ...prepares, silent: 0, snapshot: null, parts }, messages };
 }

@@ -23,8 +23,10 @@ export function onPrepareOk(config: Config, state: VrState, from: NodeId, messag
       const { inflight, snapshot } = of;
       // In a transfer it asks after each part. If it has got further, it has ended the transfer, or dropped it for a late `prepare`.
       const isPastParts = opNumber > (of.parts?.after ?? Infinity);
+      // It has been silent, perhaps because its disk hung. Then it took nothing, and lacks what was sent.
+      const isBack = of.silent === config.silentHeartbeats;
       const progress = {
-        ...(isPastParts ? withoutParts(of) : of),
+        ...(isPastParts || isBack ? withoutParts(of) : of),
         match: Math.max(of.match, opNumber),
         sent: Math.max(of.sent, opNumber),
         inflight: inflight.filter((last) => last > opNumber),
@@ -32,8 +34,6 @@ export function onPrepareOk(config: Config, state: VrState, from: NodeId, messag
         silent: 0,
         snapshot: snapshot !== null && opNumber >= snapshot.index ? null : snapshot,
       };
-      // It has been silent, perhaps because its disk hung. Then it took nothing, and lacks what was sent.
-      const isBack = of.silent === config.silentHeartbeats;
       const isLost = isBack || (isPastParts && of.parts?.phase === "more");
       return { progress, messages: isLost ? [commitMessage(config, state, from, { isLost })] : [] };
     }),
