@@ -21,7 +21,7 @@ export function onReportLoss<C extends Signature>(
   return andThen({ state, effects }, (sent) => askAgain(sent, node));
 }
 
-/** All that are not delivered, since the receiver has ignored those after the gap. A proposer needs no other node for them. */
+/** All that are not delivered, since the receiver has ignored those after the gap. A proposer has them in its own proposals. */
 function ownMessages<C extends Signature>(
   { config }: Context<C>,
   state: RoundsState<C>,

@@ -9,7 +9,7 @@ import type { Effect, Input, NodeId, Signature, Step } from "../protocol.ts";
 import { coordinates, isGone, isProposer } from "./coordinator.ts";
 import { andThen, send, unchanged, withVolatile } from "./effects.ts";
 import { entriesOf, positionAfter } from "./position.ts";
-import { sinceSpreadAfter, spreadHeldBack } from "./spread.ts";
+import { sinceSpreadAfter, spreadAfterTakeover } from "./spread.ts";
 import type { Context, Entry, Index, Rounds, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
 import { proposalOf, stillUndelivered } from "./undelivered.ts";
 import { messagesIn } from "./validation.ts";
@@ -107,8 +107,9 @@ export function deliver<C extends Signature>(
     },
   };
   const entered = enterRound(context, delivered, next, outputs);
-  const hasHeldBack = isReplaced && isProposer<C>(context.config, state);
-  return hasHeldBack ? andThen(entered, (replaced) => spreadHeldBack(context, replaced)) : entered;
+  return isReplaced
+    ? andThen(entered, (replaced) => spreadAfterTakeover(context, replaced, isProposer<C>(context.config, state)))
+    : entered;
 }
 
 /**

@@ -71,9 +71,9 @@ test("by default, a new coordinator gets them at once", () => {
   expect(repeated(false, replaced)).toEqual([spread(1, "x", "y")]);
 });
 
-test("with resendsAll, it gets nothing from a node that has sent them before", () => {
+test("with resendsAll, it gets one portion from a node that has sent them before, without a heartbeat", () => {
+  expect(sentOnLast(b, broadcast("x", "y", "z"), replaced)).toEqual([spread(1, "x", "y")]);
   expect(repeated(true, replaced)).toEqual([]);
-  expect(sentOnLast(b, broadcast("x"), replaced)).toEqual([]);
 });
 
 test("with resendsAll, it gets all from the former coordinator", () => {
@@ -81,10 +81,14 @@ test("with resendsAll, it gets all from the former coordinator", () => {
   expect(sentOnLast(a, broadcast("x"), decided(1, messagesOf(c, 1, "u")))).toEqual([]);
 });
 
-test("with resendsAll, it gets those from a rival's claim on, unless that has won", () => {
-  const rival = [broadcast("x"), HEARTBEAT, HEARTBEAT, broadcast("y")];
-  expect(sentOnLast(b, ...rival, replaced)).toEqual([{ ...spread(2), contents: [CLAIM, command("y")] }]);
-  expect(sentOnLast(b, ...rival, decided(1, { ...messagesOf(b, 1), contents: [command("x"), CLAIM] }))).toEqual([]);
+test("with resendsAll, it gets the first portion of a rival, and those from its claim on", () => {
+  const rival = [broadcast("1", "2", "3", "4"), HEARTBEAT, HEARTBEAT];
+  expect(sentOnLast(b, ...rival, replaced)).toEqual([spread(1, "1", "2"), { ...spread(5), contents: [CLAIM] }]);
+});
+
+test("with resendsAll, the rival that has won sends nothing", () => {
+  const won = decided(1, { ...messagesOf(b, 1), contents: [command("x"), CLAIM] });
+  expect(sentOnLast(b, broadcast("x"), HEARTBEAT, HEARTBEAT, broadcast("y"), won)).toEqual([]);
 });
 
 test("without resendsAll the configuration has no such field, so that earlier recordings still match", () => {

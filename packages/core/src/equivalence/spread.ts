@@ -22,7 +22,7 @@ export function spreadAgain<C extends Signature>(context: Context<C>, state: Rou
 
 /**
  * `sinceSpread` after `entries` were delivered. By default, the next heartbeat repeats messages for a new coordinator, which may lack
- * them. With `resendsAll` the wait begins again if some were this node's: the others get its messages.
+ * them. With `resendsAll` the wait begins again if some were this node's: its messages reach the proposer.
  */
 export function sinceSpreadAfter(
   config: RoundsConfig<unknown>,
@@ -36,21 +36,21 @@ export function sinceSpreadAfter(
 }
 
 /**
- * With `resendsAll`: another node has become the coordinator, and lacks what this one has broadcast as a proposer. That is everything
- * from its claim to the role on, or all if it had the role.
+ * With `resendsAll`, when another node has become the coordinator. The first portion closes a short gap that it may have. If this node
+ * `wasProposer`, it has also held messages back: all as the coordinator, and those from its own claim on as a rival.
  */
-export function spreadHeldBack<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {
+export function spreadAfterTakeover<C extends Signature>(
+  context: Context<C>,
+  state: RoundsState<C>,
+  wasProposer: boolean,
+): RoundsStep<C> {
   const { config } = context;
   const isDue = config.resendsAll === true && !isProposer<C>(config, state);
-  const effects = state.volatile.undelivered
-    .filter(({ from }) => isDue && from === config.self)
-    .flatMap((own) => {
-      const at = Math.max(
-        0,
-        own.contents.findIndex(({ type }) => type === "coordinate"),
-      );
-      return spreadsOf(config, { ...own, first: own.first + at, contents: own.contents.slice(at) });
-    })
-    .flatMap((spread) => sendToOthers(context, spread));
-  return { state, effects };
+  const portions = state.volatile.undelivered.flatMap((messages) =>
+    isDue && messages.from === config.self ? spreadsOf(config, messages) : [],
+  );
+  // -1 for a former coordinator, which has no claim.
+  const claimAt = portions.findIndex(({ contents }) => contents.some(({ type }) => type === "coordinate"));
+  const due = portions.filter((_, at) => at === 0 || (wasProposer && at >= claimAt));
+  return { state, effects: due.flatMap((spread) => sendToOthers(context, spread)) };
 }
