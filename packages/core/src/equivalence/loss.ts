@@ -5,11 +5,10 @@
 
 import type { NodeId, Signature } from "../protocol.ts";
 import { askAgain } from "./catch-up.ts";
-import { isProposer } from "./coordinator.ts";
 import { andThen, send } from "./effects.ts";
 import { onConsensusTimeout } from "./round.ts";
+import { ownSpreads } from "./spread.ts";
 import type { Context, ReportLoss, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
-import { spreadsOf } from "./undelivered.ts";
 
 export function onReportLoss<C extends Signature>(
   context: Context<C>,
@@ -17,20 +16,10 @@ export function onReportLoss<C extends Signature>(
   { node }: ReportLoss,
 ): RoundsStep<C> {
   const isPeer = state.volatile.peers.some((peer) => peer.node === node);
-  const effects = isPeer ? [...ownMessages(context, state, node), ...consensusMessages(context, state, node)] : [];
+  // All of them, since the receiver has ignored those after the gap.
+  const own = ownSpreads(context, state).map((spread) => send<C>(node, spread));
+  const effects = isPeer ? [...own, ...consensusMessages(context, state, node)] : [];
   return andThen({ state, effects }, (sent) => askAgain(sent, node));
-}
-
-/** All that are not delivered, since the receiver has ignored those after the gap. A proposer has them in its own proposals. */
-function ownMessages<C extends Signature>(
-  { config }: Context<C>,
-  state: RoundsState<C>,
-  to: NodeId,
-): readonly RoundsEffect<C>[] {
-  return state.volatile.undelivered
-    .filter(({ from }) => from === config.self && !isProposer<C>(config, state))
-    .flatMap((own) => spreadsOf(config, own))
-    .map((spread) => send<C>(to, spread));
 }
 
 /** A timer that changes nothing only repeats messages. Those for `to` are sent now, and the timer runs on. */

@@ -3,10 +3,16 @@
 import type { Signature } from "../protocol.ts";
 import { isProposer } from "./coordinator.ts";
 import { sendToOthers, withVolatile } from "./effects.ts";
-import type { Context, Entry, RoundsConfig, RoundsState, RoundsStep } from "./types.ts";
+import type { Context, Entry, RoundsConfig, RoundsState, RoundsStep, Spread } from "./types.ts";
 import { fitting, spreadsOf } from "./undelivered.ts";
 
-/** With a heartbeat: sends this node's undelivered messages again, or the first of them, if they may be lost, unless it proposes them itself. */
+/** This node's undelivered messages, in portions. None if it proposes them itself. */
+export function ownSpreads<C extends Signature>({ config }: Context<C>, state: RoundsState<C>): readonly Spread[] {
+  const own = state.volatile.undelivered.find(({ from }) => from === config.self);
+  return own === undefined || isProposer<C>(config, state) ? [] : spreadsOf(config, own);
+}
+
+/** With a heartbeat: repeats messages that may be lost. Only the first portion, unless `resendsAll` is set. */
 export function spreadAgain<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {
   const { config } = context;
   const own = state.volatile.undelivered.find(({ from }) => from === config.self);
@@ -44,11 +50,7 @@ export function spreadAfterTakeover<C extends Signature>(
   state: RoundsState<C>,
   wasProposer: boolean,
 ): RoundsStep<C> {
-  const { config } = context;
-  const isDue = config.resendsAll === true && !isProposer<C>(config, state);
-  const portions = state.volatile.undelivered.flatMap((messages) =>
-    isDue && messages.from === config.self ? spreadsOf(config, messages) : [],
-  );
+  const portions = context.config.resendsAll === true ? ownSpreads(context, state) : [];
   // -1 for a former coordinator, which has no claim.
   const claimAt = portions.findIndex(({ contents }) => contents.some(({ type }) => type === "coordinate"));
   const due = portions.filter((_, at) => at === 0 || (wasProposer && at >= claimAt));

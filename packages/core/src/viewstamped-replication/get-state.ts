@@ -6,17 +6,8 @@ import type { NodeId, Send } from "../protocol.ts";
 import { isNormal, leaderOf, send, unchanged, withRole, withTransfer } from "./effects.ts";
 import type { GetState } from "./messages.ts";
 import { nextParts, partsAfter, withoutParts } from "./parts.ts";
-import { toEach } from "./replication.ts";
-import type {
-  Config,
-  OpNumber,
-  Progress,
-  Snapshot,
-  Transfer,
-  ViewstampedReplication,
-  VrState,
-  VrStep,
-} from "./types.ts";
+import { toOne } from "./replication.ts";
+import type { Config, OpNumber, Snapshot, Transfer, ViewstampedReplication, VrState, VrStep } from "./types.ts";
 
 /** Asks `from` for everything that this node lacks, or goes on where an earlier answer has ended. */
 export function getState(config: Config, state: VrState, from: NodeId): VrStep {
@@ -45,11 +36,11 @@ export function onGetState(config: Config, state: VrState, from: NodeId, message
   if (primary === null && ownerOf(config.nodes, message.view) !== from) return unchanged(state);
   const { log } = state.durable;
   const { after } = message;
-  const canSend = (of: Progress): boolean =>
-    after >= log.before || (partsAfter(config, of, after)?.ends.length ?? 0) > 0;
-  const isInParts = (of: Progress): boolean => of.node === from && canSend(of);
-  return config.partsInflightMax !== undefined && primary?.progress.some(isInParts) === true
-    ? toEach(state, (of) => (of.node === from ? nextParts(config, state, of, after) : { progress: of, messages: [] }))
+  const backup = primary?.progress.find(({ node }) => node === from);
+  const underWay = backup === undefined ? [] : (partsAfter(config, backup, after)?.ends ?? []);
+  const needsSnapshot = after < log.before && underWay.length === 0;
+  return config.partsInflightMax !== undefined && backup !== undefined && !needsSnapshot
+    ? toOne(state, from, (progress) => nextParts(config, state, progress, after))
     : sendLog(config, state, from, message, lastIndex(log));
 }
 

@@ -43,6 +43,11 @@ export function toEach(state: VrState, make: (progress: Progress, primary: Prima
   };
 }
 
+/** Like `toEach`, for the backup `node` alone. */
+export function toOne(state: VrState, node: NodeId, make: (progress: Progress) => Sending): VrStep {
+  return toEach(state, (progress) => (progress.node === node ? make(progress) : { progress, messages: [] }));
+}
+
 /**
  * New operations for a backup, within the limits. What was sent before and is missing there is not repeated here: the backup asks for
  * it, see `getState`. That includes operations that were compacted before they could be sent.
@@ -89,9 +94,7 @@ export function sendRound(config: Config, state: VrState, isHeartbeat: boolean):
 
 /** Each end of a broken connection repeats the message that makes the other one complete what is missing. */
 export function onReportLoss(config: Config, state: VrState, { node }: ReportLoss): VrStep {
-  return toEach(state, (progress) => {
-    return progress.node === node
-      ? { progress: withoutParts(progress), messages: [commitMessage(config, state, node, { isLost: true })] }
-      : { progress, messages: [] };
+  return toOne(state, node, (progress) => {
+    return { progress: withoutParts(progress), messages: [commitMessage(config, state, node, { isLost: true })] };
   });
 }
