@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { assertUntilEnough } from "@quorate/checker/src/testing/enough.ts";
 import { checkRegister } from "./linearizability.ts";
 import type { Action, Operation } from "./linearizability.ts";
 
@@ -135,7 +136,7 @@ function afterwards(action: Action, register: Register): readonly Register[] {
   }
 }
 
-test("a small history gets the same verdict as from trying all orders", () => {
+test("a small history gets the same verdict as from trying all orders", async () => {
   const value = fc.constantFrom("a", "b", "c");
   const known = fc.constantFrom(value, fc.constant(null)).chain((of) => of);
   const at = fc.integer({ min: 1, max: 4 });
@@ -165,16 +166,15 @@ test("a small history gets the same verdict as from trying all orders", () => {
     { maxLength: 6 },
   );
   const verdicts = { ok: 0, violated: 0, unknown: 0 };
-  fc.assert(
-    fc.property(operations, (drawn) => {
-      const history = drawn.map(([from, length, action]) => operation(from, from + length, action));
-      const { type } = checkRegister(history, STEPS);
-      verdicts[type] += 1;
-      expect(type).toBe(isExplained(history, { value: null, revision: 0 }) ? "ok" : "violated");
-    }),
-    { numRuns: 3_000 },
-  );
-  // The sample contains both.
-  expect(verdicts.ok).toBeGreaterThan(100);
-  expect(verdicts.violated).toBeGreaterThan(100);
+  const property = fc.property(operations, (drawn) => {
+    const history = drawn.map(([from, length, action]) => operation(from, from + length, action));
+    const { type } = checkRegister(history, STEPS);
+    verdicts[type] += 1;
+    expect(type).toBe(isExplained(history, { value: null, revision: 0 }) ? "ok" : "violated");
+  });
+  await assertUntilEnough(property, 3_000, () => {
+    // The sample contains both.
+    expect(verdicts.ok).toBeGreaterThan(100);
+    expect(verdicts.violated).toBeGreaterThan(100);
+  });
 });

@@ -1,6 +1,7 @@
 /** Random runs with lost, repeated and reordered messages, slow disks and restarts: the check accepts all their recordings. */
 
 import { checkRecordings, nodeFiles } from "@quorate/checker/recording";
+import { assertUntilEnough } from "@quorate/checker/src/testing/enough.ts";
 import raftRecording from "@quorate/specs/raft/recording.ts";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -113,7 +114,8 @@ test("are accepted", async () => {
       }
     },
   );
-  await fc.assert(property, { numRuns: 30 });
-  expect(steps).toBeGreaterThan(3_000);
-  expect(torn).toBeGreaterThan(5);
+  await assertUntilEnough(property, 30, () => {
+    expect(steps).toBeGreaterThan(3_000);
+    expect(torn).toBeGreaterThan(5);
+  });
 });

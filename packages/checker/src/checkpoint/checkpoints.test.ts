@@ -21,6 +21,7 @@ import { run, SubjectError } from "../run.ts";
 import type { RunResult } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { counting, countingCluster } from "../testing/counting.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { MISSPELT, misspeltCounter } from "../testing/misspelt.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
@@ -73,27 +74,29 @@ function agrees(subject: Cluster | Model, states: number): boolean {
 /** In one piece, the first levels are whole. */
 const fewStates = fc.integer({ min: 8, max: 60 });
 
-test("random models: a search in a new process after every few states finds the same", () => {
+test("random models: a search in a new process after every few states finds the same", async () => {
   let compared = 0;
-  fc.assert(
-    fc.property(randomModel, fewStates, ({ subject }, states) => void (agrees(subject(), states) && compared++)),
-    { numRuns: 100 },
+  const property = fc.property(
+    randomModel,
+    fewStates,
+    ({ subject }, states) => void (agrees(subject(), states) && compared++),
   );
-  expect(compared).toBeGreaterThan(10);
+  await assertUntilEnough(property, 100, () => {
+    expect(compared).toBeGreaterThan(10);
+  });
 });
 
-test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", (order) => {
+test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", async (order) => {
   let compared = 0;
   const network = { order, duplication: 1, loss: 0 } as const;
-  fc.assert(
-    fc.property(
-      randomCluster(network),
-      fewStates,
-      ({ subject }, states) => void (agrees(subject(), states) && compared++),
-    ),
-    { numRuns: 60 },
+  const property = fc.property(
+    randomCluster(network),
+    fewStates,
+    ({ subject }, states) => void (agrees(subject(), states) && compared++),
   );
-  expect(compared).toBeGreaterThan(5);
+  await assertUntilEnough(property, 60, () => {
+    expect(compared).toBeGreaterThan(5);
+  });
 });
 
 test("a transition that sleeps is still tested by a refinement that has read more since", () => {

@@ -5,6 +5,7 @@ import type { NodeId, Protocol, Signature, Step } from "@quorate/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { assertAgreement, claimByClaim, engineFindings, naiveFindings } from "../testing/agreement.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { Explorer } from "../engine/explorer.ts";
 import { systemOf } from "../subject.ts";
@@ -281,25 +282,24 @@ const STATES_MAX = 150;
 
 test.each(["none", "fifo"] as const)(
   "random clusters in which something may be passed over, order %s",
-  (order) => {
+  async (order) => {
     let passedOver = 0;
-    fc.assert(
-      fc.property(randomCluster({ order, duplication: 0, loss: 0 }), ({ subject }) => {
-        const { unclaimed, claims } = claimByClaim(subject());
-        const small = new Explorer(systemOf(unclaimed), { statesMax: STATES_MAX });
-        small.advance(STATES_MAX);
-        passedOver += small.passedOver;
-        const depthMax = small.done && small.ending === null ? small.depth : small.depth - 1;
-        assertAgreement(unclaimed, { depthMax });
-        for (const claim of claims) {
-          const naive = naiveFindings(claim, { depthMax });
-          const engine = engineFindings(claim, { depthMax });
-          expect([engine.violated, engine.violatedAt]).toEqual([naive.violated, naive.violatedAt]);
-        }
-      }),
-      { numRuns: 120 },
-    );
-    expect(passedOver).toBeGreaterThan(300);
+    const property = fc.property(randomCluster({ order, duplication: 0, loss: 0 }), ({ subject }) => {
+      const { unclaimed, claims } = claimByClaim(subject());
+      const small = new Explorer(systemOf(unclaimed), { statesMax: STATES_MAX });
+      small.advance(STATES_MAX);
+      passedOver += small.passedOver;
+      const depthMax = small.done && small.ending === null ? small.depth : small.depth - 1;
+      assertAgreement(unclaimed, { depthMax });
+      for (const claim of claims) {
+        const naive = naiveFindings(claim, { depthMax });
+        const engine = engineFindings(claim, { depthMax });
+        expect([engine.violated, engine.violatedAt]).toEqual([naive.violated, naive.violatedAt]);
+      }
+    });
+    await assertUntilEnough(property, 120, () => {
+      expect(passedOver).toBeGreaterThan(300);
+    });
   },
   300_000,
 );

@@ -6,6 +6,7 @@ import type { StateDescription } from "../engine/system.ts";
 import { functionOf, model, setOf } from "../model/model.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { enter, successorsOf } from "../trace/trace.ts";
 import type { Trace, TraceStep } from "../trace/trace.ts";
@@ -180,12 +181,15 @@ test("with little room, an action shows the values of its choice, and a longer m
   expect(contentAs("message")).toBe('who: "ada", …');
 });
 
-test("in any cluster each delivery has its arrow, and cards stand one below the other", () => {
+test("in any cluster each delivery has its arrow, and cards stand one below the other", async () => {
   const network: Network = { order: "none", duplication: 1, loss: 1 };
   const choices = fc.array(fc.nat(1000), { minLength: 20, maxLength: 20 });
   const sample = { deliveries: 0, lost: 0, copies: 0, inFlight: 0 };
-  fc.assert(
-    fc.property(randomCluster(network), choices, fc.integer({ min: 200, max: 1500 }), ({ subject }, path, width) => {
+  const property = fc.property(
+    randomCluster(network),
+    choices,
+    fc.integer({ min: 200, max: 1500 }),
+    ({ subject }, path, width) => {
       const diagram = diagramOf(walk(subject(), path));
       const { steps, arrows } = diagram;
       for (const [step, { cards }] of steps.entries()) {
@@ -205,9 +209,10 @@ test("in any cluster each delivery has its arrow, and cards stand one below the 
           expect(card.top).toBeGreaterThan((above?.top ?? 0) + (above?.height ?? 0));
         }
       }
-    }),
-    { numRuns: 50 },
+    },
   );
-  // The sample shows everything at least once.
-  expect(Object.entries(sample).filter(([, number]) => number === 0)).toEqual([]);
+  await assertUntilEnough(property, 50, () => {
+    // The sample shows everything at least once.
+    expect(Object.entries(sample).filter(([, number]) => number === 0)).toEqual([]);
+  });
 });

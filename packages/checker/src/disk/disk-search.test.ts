@@ -10,6 +10,7 @@ import type { Model } from "../model/model.ts";
 import { run, SubjectError } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { countingCluster } from "../testing/counting.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { DiskSearch } from "./disk-search.ts";
@@ -43,27 +44,29 @@ function agrees(subject: Cluster | Model, statesInMemory: number): boolean {
 
 const fewStates = fc.integer({ min: 1, max: 30 });
 
-test("random models: a search on the disk finds the same as one in memory", () => {
+test("random models: a search on the disk finds the same as one in memory", async () => {
   let compared = 0;
-  fc.assert(
-    fc.property(randomModel, fewStates, ({ subject }, states) => void (agrees(subject(), states) && compared++)),
-    { numRuns: 150 },
+  const property = fc.property(
+    randomModel,
+    fewStates,
+    ({ subject }, states) => void (agrees(subject(), states) && compared++),
   );
-  expect(compared).toBeGreaterThan(5);
+  await assertUntilEnough(property, 150, () => {
+    expect(compared).toBeGreaterThan(5);
+  });
 });
 
-test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", (order) => {
+test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", async (order) => {
   let compared = 0;
   const network = { order, duplication: 0, loss: 1 } as const;
-  fc.assert(
-    fc.property(
-      randomCluster(network),
-      fewStates,
-      ({ subject }, states) => void (agrees(subject(), states) && compared++),
-    ),
-    { numRuns: 80 },
+  const property = fc.property(
+    randomCluster(network),
+    fewStates,
+    ({ subject }, states) => void (agrees(subject(), states) && compared++),
   );
-  expect(compared).toBeGreaterThan(2);
+  await assertUntilEnough(property, 80, () => {
+    expect(compared).toBeGreaterThan(2);
+  });
 });
 
 test("a run leaves no files, and stops at its limit of states", async () => {

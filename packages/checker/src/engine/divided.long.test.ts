@@ -6,6 +6,7 @@ import type { Cluster, Network } from "../cluster/cluster.ts";
 import type { Model } from "../model/model.ts";
 import { systemOf } from "../subject.ts";
 import { claimByClaim, naiveFindings } from "../testing/agreement.ts";
+import { assertMoreUntilEnough } from "../testing/enough.ts";
 import { exploreInTurns, sum } from "../testing/in-turns.ts";
 import type { Schedule } from "../testing/in-turns.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
@@ -82,17 +83,14 @@ describe("several searches", () => {
     );
   });
 
-  test("of random models", () => {
-    fc.assert(
-      fc.property(randomModel, schedules, ({ subject }, schedule) => {
-        const depthMax = Math.max(1, depthOf(subject()));
-        if (assertSame(subject(), depthMax, schedule)) divided++;
-      }),
-      { numRuns: 80 },
-    );
+  const ofModels = fc.property(randomModel, schedules, ({ subject }, schedule) => {
+    const depthMax = Math.max(1, depthOf(subject()));
+    if (assertSame(subject(), depthMax, schedule)) divided++;
   });
 
-  afterAll(() => {
-    expect(divided).toBeGreaterThan(50);
+  test("of random models", () => {
+    fc.assert(ofModels, { numRuns: 80 });
   });
+
+  afterAll(() => assertMoreUntilEnough(ofModels, 80, () => expect(divided).toBeGreaterThan(50)));
 });

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { RunsSample, runsTable, withRuns } from "../testing/random-runs.ts";
@@ -11,11 +12,12 @@ test("the engine and the naive explorer judge runs of random models alike", asyn
   const property = fc.asyncProperty(randomModel, runsTable, async ({ subject }, table) => {
     await sample.compare(withRuns(subject(), table), STATES_MAX);
   });
-  await fc.assert(property, { numRuns: 200 });
-  expect(sample.verdicts("holds")).toBeGreaterThan(50);
-  expect(sample.verdicts("violated")).toBeGreaterThan(50);
-  expect(sample.loops).toBeGreaterThan(0);
-  expect(sample.ends).toBeGreaterThan(20);
+  await assertUntilEnough(property, 200, () => {
+    expect(sample.verdicts("holds")).toBeGreaterThan(50);
+    expect(sample.verdicts("violated")).toBeGreaterThan(50);
+    expect(sample.loops).toBeGreaterThan(0);
+    expect(sample.ends).toBeGreaterThan(20);
+  });
 });
 
 test("the engine and the naive explorer judge runs of random clusters alike", async () => {
@@ -34,9 +36,10 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
       await sample.compare(withRuns(subject(), table), STATES_MAX);
     },
   );
-  await fc.assert(property, { numRuns: 200 });
-  expect(sample.verdicts("holds")).toBeGreaterThan(5);
-  expect(sample.verdicts("violated")).toBeGreaterThan(5);
+  await assertUntilEnough(property, 200, () => {
+    expect(sample.verdicts("holds")).toBeGreaterThan(5);
+    expect(sample.verdicts("violated")).toBeGreaterThan(5);
+  });
 });
 
 test("they do so too if the cluster is synchronous", async () => {
@@ -48,7 +51,8 @@ test("they do so too if the cluster is synchronous", async () => {
       await sample.compare(withRuns(subject(), table), 2 * STATES_MAX);
     },
   );
-  await fc.assert(property, { numRuns: 200 });
-  expect(sample.verdicts("holds")).toBeGreaterThan(5);
-  expect(sample.verdicts("violated")).toBeGreaterThan(5);
+  await assertUntilEnough(property, 200, () => {
+    expect(sample.verdicts("holds")).toBeGreaterThan(5);
+    expect(sample.verdicts("violated")).toBeGreaterThan(5);
+  });
 });

@@ -9,6 +9,7 @@ import { forgedMessages } from "../cluster/forged-messages.ts";
 import type { NaiveSystem, NaiveTransition } from "../naive/explore.ts";
 import { naiveRuns } from "../naive/runs.ts";
 import { run } from "../run.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { clear, scriptedCluster, send, set } from "../testing/scripted.ts";
 import type { Scripts } from "../testing/scripted.ts";
 
@@ -146,7 +147,8 @@ test("a timer has to fire in a synchronous cluster if and only if it has to with
     expect(isViolated).toBe(expected.verdict === "violated");
     verdicts.push(isViolated);
   });
-  await fc.assert(property, { numRuns: 300 });
-  expect(verdicts.filter((isViolated) => isViolated).length).toBeGreaterThan(30);
-  expect(verdicts.filter((isViolated) => !isViolated).length).toBeGreaterThan(30);
+  await assertUntilEnough(property, 300, () => {
+    expect(verdicts.filter((isViolated) => isViolated).length).toBeGreaterThan(30);
+    expect(verdicts.filter((isViolated) => !isViolated).length).toBeGreaterThan(30);
+  });
 });

@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Cluster, Network } from "../cluster/cluster.ts";
 import { assertAgreement, claimByClaim, engineFindings, naiveFindings, Sample } from "../testing/agreement.ts";
+import { assertMoreUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 
 const STATES_MAX = 150;
@@ -34,30 +35,31 @@ function compare(subject: Cluster, sample: Sample): void {
 
 describe("the engine and the naive explorer find the same in random clusters", () => {
   const sample = new Sample();
+  const agreeWith = (...some: Network[]) =>
+    fc.property(fc.constantFrom(...some).chain(randomCluster), ({ subject }) => compare(subject(), sample));
 
   test.each(networks)("with order $order, duplication $duplication, loss $loss, consumes $consumes", (network) => {
-    fc.assert(
-      fc.property(randomCluster(network), ({ subject }) => compare(subject(), sample)),
-      { numRuns: RUNS },
-    );
+    fc.assert(agreeWith(network), { numRuns: RUNS });
   });
 
-  afterAll(() => {
+  afterAll(async () => {
     // Skipped if only one of the tests above was run.
     if (sample.size < networks.length * RUNS) return;
-    const verbs = new Set([...sample.actions].map((name) => name.split(" ")[0]));
-    const node = ["crash", "restart", "stop", "persist", "timeout", "request"];
-    expect(verbs).toEqual(
-      new Set([...node, "deliver", "duplicate", "forge", "lose", "partition", "heal", "synchronise"]),
-    );
-    expect(sample.brokenBy("always")).toBeGreaterThan(10);
-    expect(sample.brokenBy("step")).toBeGreaterThan(5);
-    expect(sample.brokenBy("quiescent")).toBeGreaterThan(5);
-    expect(sample.quiescent).toBeGreaterThan(40);
-    expect(sample.brokenBy("refines")).toBeGreaterThan(20);
-    expect(sample.brokenBy("deadlock")).toBeGreaterThan(5);
-    expect(sample.deeperThan3).toBeGreaterThan(40);
-    expect(sample.reached).toBeGreaterThan(40);
-    expect(sample.exhausted).toBeGreaterThan(40);
+    await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, () => {
+      const verbs = new Set([...sample.actions].map((name) => name.split(" ")[0]));
+      const node = ["crash", "restart", "stop", "persist", "timeout", "request"];
+      expect(verbs).toEqual(
+        new Set([...node, "deliver", "duplicate", "forge", "lose", "partition", "heal", "synchronise"]),
+      );
+      expect(sample.brokenBy("always")).toBeGreaterThan(10);
+      expect(sample.brokenBy("step")).toBeGreaterThan(5);
+      expect(sample.brokenBy("quiescent")).toBeGreaterThan(5);
+      expect(sample.quiescent).toBeGreaterThan(40);
+      expect(sample.brokenBy("refines")).toBeGreaterThan(20);
+      expect(sample.brokenBy("deadlock")).toBeGreaterThan(5);
+      expect(sample.deeperThan3).toBeGreaterThan(40);
+      expect(sample.reached).toBeGreaterThan(40);
+      expect(sample.exhausted).toBeGreaterThan(40);
+    });
   });
 });

@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Plain } from "@quorate/core";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { deepFreeze } from "../values/freeze.ts";
 import { emptyHistory, invoked, returned } from "./history.ts";
 import type { History, OperationEvent } from "./history.ts";
@@ -180,8 +181,8 @@ describe("against every permutation, by the definition", () => {
   const threads = fc.constantFrom("1", "2", "3");
   const items = fc.constantFrom("x", "y");
 
-  test("registers", () => {
-    agree(register<string>("x"), {
+  test("registers", async () => {
+    await agree(register<string>("x"), {
       operations: fc.oneof(
         fc.constant<RegisterOperation<string>>({ type: "read" }),
         items.map((value): RegisterOperation<string> => ({ type: "write", value })),
@@ -205,36 +206,35 @@ describe("against every permutation, by the definition", () => {
     }),
   };
 
-  function agree<St extends Plain, O extends Plain, R extends Plain>(
+  async function agree<St extends Plain, O extends Plain, R extends Plain>(
     specification: SequentialSpecification<St, O, R>,
     {
       operations,
       result,
     }: { readonly operations: fc.Arbitrary<O>; readonly result: (operation: O, item: string) => R },
-  ): void {
+  ): Promise<void> {
     const steps = fc.array(fc.record({ thread: threads, operation: operations, item: items }), { maxLength: 11 });
     let linearizable = 0;
     let not = 0;
-    fc.assert(
-      fc.property(steps, (steps) => {
-        const inFlight = new Map<string, O>();
-        const events = steps.map(({ thread, operation, item }): OperationEvent<O, R> => {
-          const waiting = inFlight.get(thread);
-          if (waiting === undefined) inFlight.set(thread, operation);
-          else inFlight.delete(thread);
-          return waiting === undefined
-            ? { type: "invocation", thread, operation }
-            : { type: "response", thread, result: result(waiting, item) };
-        });
-        const expected = hasLinearization(specification, events);
-        if (expected) linearizable++;
-        else not++;
-        expect(isLinearizable(specification, historyOf(...events))).toBe(expected);
-      }),
-      { numRuns: 3_000 },
-    );
-    // Both answers must be frequent in the sample.
-    expect(Math.min(linearizable, not)).toBeGreaterThan(100);
+    const property = fc.property(steps, (steps) => {
+      const inFlight = new Map<string, O>();
+      const events = steps.map(({ thread, operation, item }): OperationEvent<O, R> => {
+        const waiting = inFlight.get(thread);
+        if (waiting === undefined) inFlight.set(thread, operation);
+        else inFlight.delete(thread);
+        return waiting === undefined
+          ? { type: "invocation", thread, operation }
+          : { type: "response", thread, result: result(waiting, item) };
+      });
+      const expected = hasLinearization(specification, events);
+      if (expected) linearizable++;
+      else not++;
+      expect(isLinearizable(specification, historyOf(...events))).toBe(expected);
+    });
+    await assertUntilEnough(property, 3_000, () => {
+      // Both answers must be frequent in the sample.
+      expect(Math.min(linearizable, not)).toBeGreaterThan(100);
+    });
   }
 });
 

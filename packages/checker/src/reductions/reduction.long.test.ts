@@ -3,6 +3,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import type { Plain, Signature } from "@quorate/core";
 import type { ClusterState, Network } from "../cluster/cluster.ts";
 import { claimByClaim } from "../testing/agreement.ts";
+import { assertMoreUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { compareReduced } from "../testing/reduced.ts";
 import type { Comparison } from "../testing/reduced.ts";
@@ -20,17 +21,17 @@ const networks = BUDGETS.flatMap((duplication) =>
 describe("a reduced search of random clusters has the verdicts and the shortest traces of the full one", () => {
   const all: Comparison[] = [];
 
+  const agreeWith = (...some: Network[]) =>
+    fc.property(fc.constantFrom(...some).chain(randomCluster), ({ subject }) => {
+      const { unclaimed, claims } = claimByClaim(subject());
+      for (const claim of [{ ...unclaimed, options: { ...unclaimed.options, quiescent: {} } }, ...claims]) {
+        const compared = compareReduced(claim, STATES_MAX);
+        if (compared !== null) all.push(compared);
+      }
+    });
+
   test.each(networks)("with duplication $duplication, loss $loss", (network) => {
-    fc.assert(
-      fc.property(randomCluster(network), ({ subject }) => {
-        const { unclaimed, claims } = claimByClaim(subject());
-        for (const claim of [{ ...unclaimed, options: { ...unclaimed.options, quiescent: {} } }, ...claims]) {
-          const compared = compareReduced(claim, STATES_MAX);
-          if (compared !== null) all.push(compared);
-        }
-      }),
-      { numRuns: RUNS },
-    );
+    fc.assert(agreeWith(network), { numRuns: RUNS });
   });
 
   test("where local states may count as one", () => {
@@ -53,13 +54,15 @@ describe("a reduced search of random clusters has the verdicts and the shortest 
     expect(compared.filter(({ on }) => on.includes("equivalent local states")).length).toBeGreaterThan(5);
   });
 
-  afterAll(() => {
-    const smaller = all.filter(({ full, reduced, isReduced }) => isReduced && reduced < full);
+  afterAll(async () => {
     // Skipped if only one of the tests above was run.
     if (all.length < networks.length * RUNS) return;
-    expect(smaller.length).toBeGreaterThan(40);
-    expect(smaller.filter(({ verdict }) => verdict.violated !== null).length).toBeGreaterThan(5);
-    expect(smaller.some(({ on }) => on.includes("immediate restarts"))).toBe(true);
-    expect(smaller.filter(({ on }) => on.includes("covered states")).length).toBeGreaterThan(20);
+    await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, () => {
+      const smaller = all.filter(({ full, reduced, isReduced }) => isReduced && reduced < full);
+      expect(smaller.length).toBeGreaterThan(40);
+      expect(smaller.filter(({ verdict }) => verdict.violated !== null).length).toBeGreaterThan(5);
+      expect(smaller.some(({ on }) => on.includes("immediate restarts"))).toBe(true);
+      expect(smaller.filter(({ on }) => on.includes("covered states")).length).toBeGreaterThan(20);
+    });
   });
 });

@@ -7,6 +7,7 @@ import type { Model } from "../model/model.ts";
 import { run, SubjectError } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { countingCluster } from "../testing/counting.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { replay } from "../trace/replay.ts";
@@ -66,22 +67,22 @@ async function compare(subject: Cluster | Model): Promise<string | null> {
 
 test("random models: what runs find broken is broken, and their traces can be replayed", async () => {
   const kinds: (string | null)[] = [];
-  await fc.assert(
-    fc.asyncProperty(randomModel, async ({ subject }) => void kinds.push(await compare(subject()))),
-    // Each kind comes in about one model of 22. With so many, hardly any sample lacks one.
-    { numRuns: 400 },
-  );
-  for (const kind of ["always", "step", "quiescent", "deadlock", null]) expect(kinds).toContain(kind);
+  const property = fc.asyncProperty(randomModel, async ({ subject }) => void kinds.push(await compare(subject())));
+  await assertUntilEnough(property, 400, () => {
+    for (const kind of ["always", "step", "quiescent", "deadlock", null]) expect(kinds).toContain(kind);
+  });
 });
 
 test("the same for random clusters", async () => {
   const kinds: (string | null)[] = [];
   const network = { order: "none", duplication: 1, loss: 1 } as const;
-  await fc.assert(
-    fc.asyncProperty(randomCluster(network), async ({ subject }) => void kinds.push(await compare(subject()))),
-    { numRuns: 100 },
+  const property = fc.asyncProperty(
+    randomCluster(network),
+    async ({ subject }) => void kinds.push(await compare(subject())),
   );
-  expect(kinds.filter((kind) => kind !== null).length).toBeGreaterThan(10);
+  await assertUntilEnough(property, 100, () => {
+    expect(kinds.filter((kind) => kind !== null).length).toBeGreaterThan(10);
+  });
 });
 
 test("a constraint may exclude the initial states of all runs, but not of the model", async () => {

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import type { Network } from "../cluster/cluster.ts";
 import type { Model } from "../model/model.ts";
 import { claimByClaim, engineFindings } from "../testing/agreement.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { compareReduced } from "../testing/reduced.ts";
@@ -29,44 +30,39 @@ const networks: readonly Network[] = [
   { order: "fifo", duplication: 1, loss: 1 },
 ];
 
-test("in random clusters, a search reduced by symmetry finds what a full one does, or refuses the symmetry", () => {
+const clustersWith = (some: readonly Network[]) =>
+  fc.constantFrom(...some).chain((network) => randomCluster(network, true));
+
+test("in random clusters, a search reduced by symmetry finds what a full one does, or refuses the symmetry", async () => {
   const all: SymmetryComparison[] = [];
-  for (const network of networks) {
-    fc.assert(
-      fc.property(randomCluster(network, true), ({ subject }) => {
-        const { unclaimed, claims } = claimByClaim(subject());
-        const depthMax = depthFor(unclaimed);
-        for (const one of [unclaimed, ...claims]) all.push(compareSymmetric(one, depthMax));
-      }),
-      { numRuns: 15 },
-    );
-  }
-  expect(count(all, "isSmaller")).toBeGreaterThan(30);
-  expect(count(all, "isViolated")).toBeGreaterThan(15);
-  expect(count(all, "isRefused")).toBeGreaterThan(5);
+  const property = fc.property(clustersWith(networks), ({ subject }) => {
+    const { unclaimed, claims } = claimByClaim(subject());
+    const depthMax = depthFor(unclaimed);
+    for (const one of [unclaimed, ...claims]) all.push(compareSymmetric(one, depthMax));
+  });
+  await assertUntilEnough(property, 60, () => {
+    expect(count(all, "isSmaller")).toBeGreaterThan(30);
+    expect(count(all, "isViolated")).toBeGreaterThan(15);
+    expect(count(all, "isRefused")).toBeGreaterThan(5);
+  });
 });
 
-test("together with the other reductions, it has the verdicts and the shortest traces of a full search", () => {
+test("together with the other reductions, it has the verdicts and the shortest traces of a full search", async () => {
   const smaller: Comparison[] = [];
-  for (const network of networks.slice(0, 3)) {
-    fc.assert(
-      fc.property(randomCluster(network, true), ({ subject }) => {
-        const { unclaimed, claims } = claimByClaim(subject());
-        for (const claim of [{ ...unclaimed, options: { ...unclaimed.options, quiescent: {} } }, ...claims]) {
-          const compared = compareReduced(claim, 1_000);
-          if (compared !== null && compared.isReduced && compared.reduced < compared.full) smaller.push(compared);
-        }
-      }),
-      { numRuns: 25 },
-    );
-  }
-  expect(smaller.length).toBeGreaterThan(15);
+  const property = fc.property(clustersWith(networks.slice(0, 3)), ({ subject }) => {
+    const { unclaimed, claims } = claimByClaim(subject());
+    for (const claim of [{ ...unclaimed, options: { ...unclaimed.options, quiescent: {} } }, ...claims]) {
+      const compared = compareReduced(claim, 1_000);
+      if (compared !== null && compared.isReduced && compared.reduced < compared.full) smaller.push(compared);
+    }
+  });
+  await assertUntilEnough(property, 75, () => expect(smaller.length).toBeGreaterThan(15));
 });
 
 test.each([
   { which: "with interchangeable keys", models: symmetricModel, smaller: 30, refused: -1 },
   { which: "of all kinds", models: randomModel, smaller: -1, refused: 15 },
-])("the same is true of random models $which", ({ models, smaller, refused }) => {
+])("the same is true of random models $which", async ({ models, smaller, refused }) => {
   const all: SymmetryComparison[] = [];
   const claimingSymmetry = ({ kind, variables, actions, options }: Model): Model => ({
     kind,
@@ -74,13 +70,12 @@ test.each([
     actions,
     options: { ...options, symmetry: { interchangeable: [["a", "b"]] } },
   });
-  fc.assert(
-    fc.property(models, ({ subject }) => {
-      const symmetric = claimingSymmetry(subject());
-      all.push(compareSymmetric(symmetric, depthFor(symmetric)));
-    }),
-    { numRuns: 120 },
-  );
-  expect(count(all, "isSmaller")).toBeGreaterThan(smaller);
-  expect(count(all, "isRefused")).toBeGreaterThan(refused);
+  const property = fc.property(models, ({ subject }) => {
+    const symmetric = claimingSymmetry(subject());
+    all.push(compareSymmetric(symmetric, depthFor(symmetric)));
+  });
+  await assertUntilEnough(property, 120, () => {
+    expect(count(all, "isSmaller")).toBeGreaterThan(smaller);
+    expect(count(all, "isRefused")).toBeGreaterThan(refused);
+  });
 });

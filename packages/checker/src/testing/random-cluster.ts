@@ -245,7 +245,7 @@ const claim = (min: number, max: number): fc.Arbitrary<Claim> =>
 const budget = fc.constantFrom(0, 0, 1, 2, "unlimited" as const);
 
 /**
- * A cluster, and the table from which it was built; fast-check prints and shrinks the table.
+ * A cluster, and the table and network from which it was built; fast-check prints both, and shrinks the table.
  *
  * @param isSymmetric whether it declares its nodes as interchangeable. The nodes are, but not all properties hold whichever name
  * a node has.
@@ -253,7 +253,7 @@ const budget = fc.constantFrom(0, 0, 1, 2, "unlimited" as const);
 export function randomCluster(
   network: Network,
   isSymmetric = false,
-): fc.Arbitrary<{ readonly table: ClusterTable; readonly subject: () => Cluster }> {
+): fc.Arbitrary<{ readonly table: ClusterTable; readonly network: Network; readonly subject: () => Cluster }> {
   return fc
     .record({
       protocols: fc.array(protocolTable, { minLength: 1, maxLength: 3 }),
@@ -306,5 +306,9 @@ export function randomCluster(
       disks: fc.option(fc.record({ node: fc.nat(2), contents: fc.constantFrom([0, 1], [1], [2, 0]) }), { freq: 2 }),
       isCut: fc.oneof({ weight: 3, arbitrary: fc.constant(false) }, { weight: 1, arbitrary: fc.constant(true) }),
     })
-    .map((table: ClusterTable) => ({ table, subject: () => withForged(clusterOf(table, network, isSymmetric)) }));
+    .map((table: ClusterTable) => ({
+      table,
+      network,
+      subject: () => withForged(clusterOf(table, network, isSymmetric)),
+    }));
 }

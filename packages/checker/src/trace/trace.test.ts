@@ -9,6 +9,7 @@ import { naiveCluster, naiveExplore, naiveModel } from "../naive/index.ts";
 import type { NaiveSystem } from "../naive/index.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { isEqual } from "../values/equal.ts";
@@ -100,15 +101,14 @@ function checkTraces<S, V>(
   return explorer.reached.size + 1;
 }
 
-test("traces of random models are shortest paths of the naive explorer, and end in the reported violation", () => {
+test("traces of random models are shortest paths of the naive explorer, and end in the reported violation", async () => {
   let traces = 0;
-  fc.assert(
-    fc.property(randomModel, ({ subject }) => {
-      traces += checkTraces(subject(), naiveModel(subject()), (state) => state);
-    }),
-    { numRuns: 100 },
-  );
-  expect(traces).toBeGreaterThan(20);
+  const property = fc.property(randomModel, ({ subject }) => {
+    traces += checkTraces(subject(), naiveModel(subject()), (state) => state);
+  });
+  await assertUntilEnough(property, 100, () => {
+    expect(traces).toBeGreaterThan(20);
+  });
 });
 
 test.each<Network>([
@@ -116,16 +116,15 @@ test.each<Network>([
   { order: "none", duplication: 1, loss: 0 },
   { order: "none", duplication: "unlimited", loss: 0 },
   { order: "fifo", duplication: 1, loss: "unlimited" },
-])("so are traces of random clusters: $order, duplication $duplication, loss $loss", (network) => {
+])("so are traces of random clusters: $order, duplication $duplication, loss $loss", async (network) => {
   let traces = 0;
-  fc.assert(
-    fc.property(randomCluster(network), ({ subject }) => {
-      const cluster = subject();
-      traces += checkTraces(cluster, naiveCluster(cluster), (state) => described(cluster, state));
-    }),
-    { numRuns: 30 },
-  );
-  expect(traces).toBeGreaterThan(5);
+  const property = fc.property(randomCluster(network), ({ subject }) => {
+    const cluster = subject();
+    traces += checkTraces(cluster, naiveCluster(cluster), (state) => described(cluster, state));
+  });
+  await assertUntilEnough(property, 30, () => {
+    expect(traces).toBeGreaterThan(5);
+  });
 });
 
 test("a replay computes nothing beyond the path, where a function might throw", async () => {

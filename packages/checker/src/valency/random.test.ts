@@ -5,6 +5,7 @@ import { expect, test } from "vitest";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
 import { run } from "../run.ts";
+import { assertUntilEnough } from "../testing/enough.ts";
 
 const STATES = 7;
 const PROCESSES = ["ada", "bob", "cyn"] as const;
@@ -85,7 +86,8 @@ test("the engine judges random machines by the paper's definitions", async () =>
     ).toBe(0);
     seen.set("silent", (seen.get("silent") ?? 0) + 1);
   });
-  await fc.assert(property, { numRuns: 600 });
-  for (const kind of ["holds", "Lemma 2", "Lemma 3", "unreached", "silent"])
-    expect(seen.get(kind) ?? 0, kind).toBeGreaterThan(3);
+  await assertUntilEnough(property, 600, () => {
+    for (const kind of ["holds", "Lemma 2", "Lemma 3", "unreached", "silent"])
+      expect(seen.get(kind) ?? 0, kind).toBeGreaterThan(3);
+  });
 });

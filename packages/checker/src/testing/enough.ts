@@ -1,0 +1,45 @@
+/**
+ * For random tests that also expect something of their sample, such as five violations, without which the property would hold
+ * trivially. Any sample can lack them by chance, so it grows until it has them. A counterexample always ends the test at once.
+ */
+
+import { randomInt } from "node:crypto";
+import fc from "fast-check";
+
+/** If one sample in twenty lacks a kind of case, it and four more lack it about once in three million runs. */
+const MORE_SAMPLES_MAX = 4;
+
+/** Tests `property` with `numRuns` random cases, and then does what {@link assertMoreUntilEnough} does. */
+export async function assertUntilEnough<T>(
+  property: fc.IRawProperty<T>,
+  numRuns: number,
+  expectEnough: () => void,
+): Promise<void> {
+  await fc.assert(property, { numRuns });
+  await assertMoreUntilEnough(property, numRuns, expectEnough);
+}
+
+/**
+ * Tests `property` with `numRuns` more cases each time that `expectEnough` throws.
+ *
+ * @param expectEnough judges what was counted in all cases so far
+ * @throws Error for a counterexample, or with the seeds if the cases are still not enough
+ */
+export async function assertMoreUntilEnough<T>(
+  property: fc.IRawProperty<T>,
+  numRuns: number,
+  expectEnough: () => void,
+): Promise<void> {
+  const seeds: number[] = [];
+  for (;;) {
+    try {
+      return expectEnough();
+    } catch (cause) {
+      if (seeds.length === MORE_SAMPLES_MAX)
+        throw new Error(`More cases (seeds ${seeds.join(", ")}) are still not enough: ${String(cause)}`, { cause });
+    }
+    const seed = randomInt(2 ** 31);
+    seeds.push(seed);
+    await fc.assert(property, { numRuns, seed });
+  }
+}
