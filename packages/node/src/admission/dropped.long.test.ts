@@ -43,3 +43,24 @@ test("a member that could not send before its admission reports the loss to its 
   await cluster.until("it has heard of both losses", () => new Set(onLoss.mock.calls.flat()).size === 2);
   for (const { member } of early) expect(onLoss).toHaveBeenCalledWith(member.memberId);
 });
+
+test("it also reports the loss for a peer that connects after the admission", async () => {
+  const cluster = await LocalCluster.plan(3, { protocol: "paxos-rounds" });
+  onTestFinished(() => cluster.close());
+  const noteUnsent = vi.spyOn(DroppedMessages.prototype, "noteUnsent");
+  onTestFinished(() => void vi.restoreAllMocks());
+  await cluster.run("m1");
+  const receivers = () => new Set(noteUnsent.mock.calls.flat());
+  await cluster.until("m1 has dropped its heartbeats", () => receivers().size === 2);
+  // The transport and the peers report other losses to the member, so it can't tell which one this is.
+  const reported: string[] = [];
+  const dropped = noteUnsent.mock.contexts[0] as DroppedMessages;
+  const report = dropped.report.bind(dropped);
+  dropped.report = (peers) => report(peers, (to) => reported.push(to));
+  const second = await cluster.run("m2");
+  await cluster.write("m1", "key", "value");
+  expect(reported).toEqual([second.member.memberId]);
+  const third = await cluster.run("m3");
+  await cluster.until("m1 has reported the other loss", () => reported.length === 2);
+  expect(reported[1]).toBe(third.member.memberId);
+});
