@@ -172,9 +172,9 @@ test("a small history gets the same verdict as from trying all orders", async ()
     verdicts[type] += 1;
     expect(type).toBe(isExplained(history, { value: null, revision: 0 }) ? "ok" : "violated");
   });
-  await assertUntilEnough(property, 3_000, () => {
+  await assertUntilEnough(property, 3_000, (samples) => {
     // The sample contains both.
-    expect(verdicts.ok).toBeGreaterThan(100);
-    expect(verdicts.violated).toBeGreaterThan(100);
+    expect(verdicts.ok).toBeGreaterThan(100 * samples);
+    expect(verdicts.violated).toBeGreaterThan(100 * samples);
   });
 });

@@ -114,8 +114,8 @@ test("are accepted", async () => {
       }
     },
   );
-  await assertUntilEnough(property, 30, () => {
-    expect(steps).toBeGreaterThan(3_000);
-    expect(torn).toBeGreaterThan(5);
+  await assertUntilEnough(property, 30, (samples) => {
+    expect(steps).toBeGreaterThan(3_000 * samples);
+    expect(torn).toBeGreaterThan(5 * samples);
   });
 });

@@ -81,8 +81,8 @@ test("random models: a search in a new process after every few states finds the 
     fewStates,
     ({ subject }, states) => void (agrees(subject(), states) && compared++),
   );
-  await assertUntilEnough(property, 100, () => {
-    expect(compared).toBeGreaterThan(10);
+  await assertUntilEnough(property, 100, (samples) => {
+    expect(compared).toBeGreaterThan(10 * samples);
   });
 });
 
@@ -94,8 +94,8 @@ test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", 
     fewStates,
     ({ subject }, states) => void (agrees(subject(), states) && compared++),
   );
-  await assertUntilEnough(property, 60, () => {
-    expect(compared).toBeGreaterThan(5);
+  await assertUntilEnough(property, 60, (samples) => {
+    expect(compared).toBeGreaterThan(5 * samples);
   });
 });
 

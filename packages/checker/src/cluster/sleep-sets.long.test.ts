@@ -297,9 +297,8 @@ test.each(["none", "fifo"] as const)(
         expect([engine.violated, engine.violatedAt]).toEqual([naive.violated, naive.violatedAt]);
       }
     });
-    await assertUntilEnough(property, 120, () => {
-      expect(passedOver).toBeGreaterThan(300);
+    await assertUntilEnough(property, 120, (samples) => {
+      expect(passedOver).toBeGreaterThan(300 * samples);
     });
   },
-  300_000,
 );

@@ -51,8 +51,8 @@ test("random models: a search on the disk finds the same as one in memory", asyn
     fewStates,
     ({ subject }, states) => void (agrees(subject(), states) && compared++),
   );
-  await assertUntilEnough(property, 150, () => {
-    expect(compared).toBeGreaterThan(5);
+  await assertUntilEnough(property, 150, (samples) => {
+    expect(compared).toBeGreaterThan(5 * samples);
   });
 });
 
@@ -64,8 +64,8 @@ test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", 
     fewStates,
     ({ subject }, states) => void (agrees(subject(), states) && compared++),
   );
-  await assertUntilEnough(property, 80, () => {
-    expect(compared).toBeGreaterThan(2);
+  await assertUntilEnough(property, 80, (samples) => {
+    expect(compared).toBeGreaterThan(2 * samples);
   });
 });
 

@@ -6,7 +6,7 @@ import type { Cluster, Network } from "../cluster/cluster.ts";
 import type { Model } from "../model/model.ts";
 import { systemOf } from "../subject.ts";
 import { claimByClaim, naiveFindings } from "../testing/agreement.ts";
-import { assertMoreUntilEnough } from "../testing/enough.ts";
+import { assertMoreUntilEnough, assertUntilEnough } from "../testing/enough.ts";
 import { exploreInTurns, sum } from "../testing/in-turns.ts";
 import type { Schedule } from "../testing/in-turns.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
@@ -65,32 +65,36 @@ function depthOf(subject: Cluster | Model): number {
   return explorer.distinct < STATES_MAX ? explorer.depth : explorer.depth - 1;
 }
 
-describe("several searches", () => {
+describe("several searches of random clusters", () => {
   let divided = 0;
+  const RUNS = 12;
   const BUDGETS = [0, 1] as const;
   const networks = (["none", "fifo"] as const).flatMap((order) =>
     BUDGETS.flatMap((duplication) => BUDGETS.map((loss): Network => ({ order, duplication, loss }))),
   );
+  const agreeWith = (...some: Network[]) =>
+    fc.property(fc.constantFrom(...some).chain(randomCluster), schedules, ({ subject }, schedule) => {
+      const { unclaimed, claims } = claimByClaim(subject());
+      const depthMax = depthOf(unclaimed);
+      for (const one of [unclaimed, ...claims]) if (assertSame(one, depthMax, schedule)) divided++;
+    });
 
-  test.each(networks)("of random clusters with order $order, duplication $duplication, loss $loss", (network) => {
-    fc.assert(
-      fc.property(randomCluster(network), schedules, ({ subject }, schedule) => {
-        const { unclaimed, claims } = claimByClaim(subject());
-        const depthMax = depthOf(unclaimed);
-        for (const one of [unclaimed, ...claims]) if (assertSame(one, depthMax, schedule)) divided++;
-      }),
-      { numRuns: 12 },
-    );
+  test.each(networks)("with order $order, duplication $duplication, loss $loss", (network) => {
+    fc.assert(agreeWith(network), { numRuns: RUNS });
   });
 
-  const ofModels = fc.property(randomModel, schedules, ({ subject }, schedule) => {
+  afterAll(async () => {
+    await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, (samples) => {
+      expect(divided).toBeGreaterThan(50 * samples);
+    });
+  });
+});
+
+test("several searches of random models", async () => {
+  let divided = 0;
+  const property = fc.property(randomModel, schedules, ({ subject }, schedule) => {
     const depthMax = Math.max(1, depthOf(subject()));
     if (assertSame(subject(), depthMax, schedule)) divided++;
   });
-
-  test("of random models", () => {
-    fc.assert(ofModels, { numRuns: 80 });
-  });
-
-  afterAll(() => assertMoreUntilEnough(ofModels, 80, () => expect(divided).toBeGreaterThan(50)));
+  await assertUntilEnough(property, 80, (samples) => expect(divided).toBeGreaterThan(15 * samples));
 });

@@ -12,11 +12,11 @@ test("the engine and the naive explorer judge runs of random models alike", asyn
   const property = fc.asyncProperty(randomModel, runsTable, async ({ subject }, table) => {
     await sample.compare(withRuns(subject(), table), STATES_MAX);
   });
-  await assertUntilEnough(property, 200, () => {
-    expect(sample.verdicts("holds")).toBeGreaterThan(50);
-    expect(sample.verdicts("violated")).toBeGreaterThan(50);
+  await assertUntilEnough(property, 200, (samples) => {
+    expect(sample.verdicts("holds")).toBeGreaterThan(50 * samples);
+    expect(sample.verdicts("violated")).toBeGreaterThan(50 * samples);
     expect(sample.loops).toBeGreaterThan(0);
-    expect(sample.ends).toBeGreaterThan(20);
+    expect(sample.ends).toBeGreaterThan(20 * samples);
   });
 });
 
@@ -36,9 +36,9 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
       await sample.compare(withRuns(subject(), table), STATES_MAX);
     },
   );
-  await assertUntilEnough(property, 200, () => {
-    expect(sample.verdicts("holds")).toBeGreaterThan(5);
-    expect(sample.verdicts("violated")).toBeGreaterThan(5);
+  await assertUntilEnough(property, 200, (samples) => {
+    expect(sample.verdicts("holds")).toBeGreaterThan(5 * samples);
+    expect(sample.verdicts("violated")).toBeGreaterThan(5 * samples);
   });
 });
 
@@ -51,8 +51,8 @@ test("they do so too if the cluster is synchronous", async () => {
       await sample.compare(withRuns(subject(), table), 2 * STATES_MAX);
     },
   );
-  await assertUntilEnough(property, 200, () => {
-    expect(sample.verdicts("holds")).toBeGreaterThan(5);
-    expect(sample.verdicts("violated")).toBeGreaterThan(5);
+  await assertUntilEnough(property, 200, (samples) => {
+    expect(sample.verdicts("holds")).toBeGreaterThan(5 * samples);
+    expect(sample.verdicts("violated")).toBeGreaterThan(5 * samples);
   });
 });

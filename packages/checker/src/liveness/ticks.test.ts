@@ -147,8 +147,8 @@ test("a timer has to fire in a synchronous cluster if and only if it has to with
     expect(isViolated).toBe(expected.verdict === "violated");
     verdicts.push(isViolated);
   });
-  await assertUntilEnough(property, 300, () => {
-    expect(verdicts.filter((isViolated) => isViolated).length).toBeGreaterThan(30);
-    expect(verdicts.filter((isViolated) => !isViolated).length).toBeGreaterThan(30);
+  await assertUntilEnough(property, 300, (samples) => {
+    expect(verdicts.filter((isViolated) => isViolated).length).toBeGreaterThan(30 * samples);
+    expect(verdicts.filter((isViolated) => !isViolated).length).toBeGreaterThan(30 * samples);
   });
 });

@@ -45,21 +45,21 @@ describe("the engine and the naive explorer find the same in random clusters", (
   afterAll(async () => {
     // Skipped if only one of the tests above was run.
     if (sample.size < networks.length * RUNS) return;
-    await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, () => {
+    await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, (samples) => {
       const verbs = new Set([...sample.actions].map((name) => name.split(" ")[0]));
       const node = ["crash", "restart", "stop", "persist", "timeout", "request"];
       expect(verbs).toEqual(
         new Set([...node, "deliver", "duplicate", "forge", "lose", "partition", "heal", "synchronise"]),
       );
-      expect(sample.brokenBy("always")).toBeGreaterThan(10);
-      expect(sample.brokenBy("step")).toBeGreaterThan(5);
-      expect(sample.brokenBy("quiescent")).toBeGreaterThan(5);
-      expect(sample.quiescent).toBeGreaterThan(40);
-      expect(sample.brokenBy("refines")).toBeGreaterThan(20);
-      expect(sample.brokenBy("deadlock")).toBeGreaterThan(5);
-      expect(sample.deeperThan3).toBeGreaterThan(40);
-      expect(sample.reached).toBeGreaterThan(40);
-      expect(sample.exhausted).toBeGreaterThan(40);
+      expect(sample.brokenBy("always")).toBeGreaterThan(10 * samples);
+      expect(sample.brokenBy("step")).toBeGreaterThan(5 * samples);
+      expect(sample.brokenBy("quiescent")).toBeGreaterThan(5 * samples);
+      expect(sample.quiescent).toBeGreaterThan(40 * samples);
+      expect(sample.brokenBy("refines")).toBeGreaterThan(20 * samples);
+      expect(sample.brokenBy("deadlock")).toBeGreaterThan(5 * samples);
+      expect(sample.deeperThan3).toBeGreaterThan(40 * samples);
+      expect(sample.reached).toBeGreaterThan(40 * samples);
+      expect(sample.exhausted).toBeGreaterThan(40 * samples);
     });
   });
 });

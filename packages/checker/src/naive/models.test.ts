@@ -12,16 +12,16 @@ test("the engine and the naive explorer find the same in random models", async (
   const property = fc.property(randomModel, ({ subject }) =>
     sample.add(assertAgreement(subject(), { statesMax: STATES_MAX }), STATES_MAX),
   );
-  await assertUntilEnough(property, RUNS, () => {
-    expect(sample.size).toBeGreaterThanOrEqual(RUNS);
+  await assertUntilEnough(property, RUNS, (samples) => {
+    expect(sample.size).toBe(RUNS * samples);
     expect(sample.actions).toEqual(new Set(["action0", "action1", "action2", "action3"]));
-    expect(sample.brokenBy("always")).toBeGreaterThan(5);
-    expect(sample.brokenBy("step")).toBeGreaterThan(5);
-    expect(sample.brokenBy("quiescent")).toBeGreaterThan(5);
-    expect(sample.brokenBy("refines")).toBeGreaterThan(5);
-    expect(sample.brokenBy("deadlock")).toBeGreaterThan(5);
-    expect(sample.deeperThan3).toBeGreaterThan(80);
-    expect(sample.reached).toBeGreaterThan(20);
-    expect(sample.exhausted).toBeGreaterThan(100);
+    expect(sample.brokenBy("always")).toBeGreaterThan(5 * samples);
+    expect(sample.brokenBy("step")).toBeGreaterThan(5 * samples);
+    expect(sample.brokenBy("quiescent")).toBeGreaterThan(5 * samples);
+    expect(sample.brokenBy("refines")).toBeGreaterThan(5 * samples);
+    expect(sample.brokenBy("deadlock")).toBeGreaterThan(5 * samples);
+    expect(sample.deeperThan3).toBeGreaterThan(80 * samples);
+    expect(sample.reached).toBeGreaterThan(20 * samples);
+    expect(sample.exhausted).toBeGreaterThan(100 * samples);
   });
 });

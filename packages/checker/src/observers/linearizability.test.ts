@@ -231,9 +231,9 @@ describe("against every permutation, by the definition", () => {
       else not++;
       expect(isLinearizable(specification, historyOf(...events))).toBe(expected);
     });
-    await assertUntilEnough(property, 3_000, () => {
+    await assertUntilEnough(property, 3_000, (samples) => {
       // Both answers must be frequent in the sample.
-      expect(Math.min(linearizable, not)).toBeGreaterThan(100);
+      expect(Math.min(linearizable, not)).toBeGreaterThan(100 * samples);
     });
   }
 });

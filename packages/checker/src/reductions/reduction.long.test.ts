@@ -57,12 +57,12 @@ describe("a reduced search of random clusters has the verdicts and the shortest 
   afterAll(async () => {
     // Skipped if only one of the tests above was run.
     if (all.length < networks.length * RUNS) return;
-    await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, () => {
+    await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, (samples) => {
       const smaller = all.filter(({ full, reduced, isReduced }) => isReduced && reduced < full);
-      expect(smaller.length).toBeGreaterThan(40);
-      expect(smaller.filter(({ verdict }) => verdict.violated !== null).length).toBeGreaterThan(5);
+      expect(smaller.length).toBeGreaterThan(40 * samples);
+      expect(smaller.filter(({ verdict }) => verdict.violated !== null).length).toBeGreaterThan(5 * samples);
       expect(smaller.some(({ on }) => on.includes("immediate restarts"))).toBe(true);
-      expect(smaller.filter(({ on }) => on.includes("covered states")).length).toBeGreaterThan(20);
+      expect(smaller.filter(({ on }) => on.includes("covered states")).length).toBeGreaterThan(20 * samples);
     });
   });
 });

@@ -80,8 +80,8 @@ test("the same for random clusters", async () => {
     randomCluster(network),
     async ({ subject }) => void kinds.push(await compare(subject())),
   );
-  await assertUntilEnough(property, 100, () => {
-    expect(kinds.filter((kind) => kind !== null).length).toBeGreaterThan(10);
+  await assertUntilEnough(property, 100, (samples) => {
+    expect(kinds.filter((kind) => kind !== null).length).toBeGreaterThan(10 * samples);
   });
 });
 

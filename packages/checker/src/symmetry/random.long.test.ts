@@ -40,10 +40,10 @@ test("in random clusters, a search reduced by symmetry finds what a full one doe
     const depthMax = depthFor(unclaimed);
     for (const one of [unclaimed, ...claims]) all.push(compareSymmetric(one, depthMax));
   });
-  await assertUntilEnough(property, 60, () => {
-    expect(count(all, "isSmaller")).toBeGreaterThan(30);
-    expect(count(all, "isViolated")).toBeGreaterThan(15);
-    expect(count(all, "isRefused")).toBeGreaterThan(5);
+  await assertUntilEnough(property, 60, (samples) => {
+    expect(count(all, "isSmaller")).toBeGreaterThan(30 * samples);
+    expect(count(all, "isViolated")).toBeGreaterThan(15 * samples);
+    expect(count(all, "isRefused")).toBeGreaterThan(5 * samples);
   });
 });
 
@@ -56,7 +56,7 @@ test("together with the other reductions, it has the verdicts and the shortest t
       if (compared !== null && compared.isReduced && compared.reduced < compared.full) smaller.push(compared);
     }
   });
-  await assertUntilEnough(property, 75, () => expect(smaller.length).toBeGreaterThan(15));
+  await assertUntilEnough(property, 75, (samples) => expect(smaller.length).toBeGreaterThan(15 * samples));
 });
 
 test.each([
@@ -74,8 +74,8 @@ test.each([
     const symmetric = claimingSymmetry(subject());
     all.push(compareSymmetric(symmetric, depthFor(symmetric)));
   });
-  await assertUntilEnough(property, 120, () => {
-    expect(count(all, "isSmaller")).toBeGreaterThan(smaller);
-    expect(count(all, "isRefused")).toBeGreaterThan(refused);
+  await assertUntilEnough(property, 120, (samples) => {
+    expect(count(all, "isSmaller")).toBeGreaterThan(smaller * samples);
+    expect(count(all, "isRefused")).toBeGreaterThan(refused * samples);
   });
 });

@@ -19,6 +19,13 @@ test.each([
   expect(seen.cases).toBe(tested);
 });
 
+test("the counts are judged with the number of samples that they come from", async () => {
+  const { seen, property } = counting();
+  const averages: number[] = [];
+  await assertUntilEnough(property, 10, (samples) => expect(averages.push(seen.cases / samples)).toBe(3));
+  expect(averages).toEqual([10, 10, 10]);
+});
+
 test("a sample that is enough already does not grow", async () => {
   const { seen, property } = counting();
   await assertMoreUntilEnough(property, 10, () => undefined);

@@ -9,11 +9,17 @@ import fc from "fast-check";
 /** If one sample in twenty lacks a kind of case, it and four more lack it about once in three million runs. */
 const MORE_SAMPLES_MAX = 4;
 
+/**
+ * Throws unless the counts of all cases so far are enough. A limit has to be multiplied by the number of `samples`, or more cases
+ * would hide that a kind of them has become rare.
+ */
+type ExpectEnough = (samples: number) => void;
+
 /** Tests `property` with `numRuns` random cases, and then does what {@link assertMoreUntilEnough} does. */
 export async function assertUntilEnough<T>(
   property: fc.IRawProperty<T>,
   numRuns: number,
-  expectEnough: () => void,
+  expectEnough: ExpectEnough,
 ): Promise<void> {
   await fc.assert(property, { numRuns });
   await assertMoreUntilEnough(property, numRuns, expectEnough);
@@ -22,18 +28,17 @@ export async function assertUntilEnough<T>(
 /**
  * Tests `property` with `numRuns` more cases each time that `expectEnough` throws.
  *
- * @param expectEnough judges what was counted in all cases so far
  * @throws Error for a counterexample, or with the seeds if the cases are still not enough
  */
 export async function assertMoreUntilEnough<T>(
   property: fc.IRawProperty<T>,
   numRuns: number,
-  expectEnough: () => void,
+  expectEnough: ExpectEnough,
 ): Promise<void> {
   const seeds: number[] = [];
   for (;;) {
     try {
-      return expectEnough();
+      return expectEnough(1 + seeds.length);
     } catch (cause) {
       if (seeds.length === MORE_SAMPLES_MAX)
         throw new Error(`More cases (seeds ${seeds.join(", ")}) are still not enough: ${String(cause)}`, { cause });

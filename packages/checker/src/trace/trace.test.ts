@@ -106,8 +106,8 @@ test("traces of random models are shortest paths of the naive explorer, and end 
   const property = fc.property(randomModel, ({ subject }) => {
     traces += checkTraces(subject(), naiveModel(subject()), (state) => state);
   });
-  await assertUntilEnough(property, 100, () => {
-    expect(traces).toBeGreaterThan(20);
+  await assertUntilEnough(property, 100, (samples) => {
+    expect(traces).toBeGreaterThan(20 * samples);
   });
 });
 
@@ -122,8 +122,8 @@ test.each<Network>([
     const cluster = subject();
     traces += checkTraces(cluster, naiveCluster(cluster), (state) => described(cluster, state));
   });
-  await assertUntilEnough(property, 30, () => {
-    expect(traces).toBeGreaterThan(5);
+  await assertUntilEnough(property, 30, (samples) => {
+    expect(traces).toBeGreaterThan(5 * samples);
   });
 });
 

@@ -86,8 +86,8 @@ test("the engine judges random machines by the paper's definitions", async () =>
     ).toBe(0);
     seen.set("silent", (seen.get("silent") ?? 0) + 1);
   });
-  await assertUntilEnough(property, 600, () => {
+  await assertUntilEnough(property, 600, (samples) => {
     for (const kind of ["holds", "Lemma 2", "Lemma 3", "unreached", "silent"])
-      expect(seen.get(kind) ?? 0, kind).toBeGreaterThan(3);
+      expect(seen.get(kind) ?? 0, kind).toBeGreaterThan(3 * samples);
   });
 });

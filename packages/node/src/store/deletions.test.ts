@@ -67,8 +67,10 @@ test("no answer depends on how far a deletion is", () => {
     expect([isSwept(swept), sizeOf(swept)]).toEqual([true, sizeOf(finished)]);
     expect(visible(swept)).toBe(visible(finished));
   });
-  fc.assert(property, { numRuns: 15 });
+  // A sample can have few unfinished deletions by chance. This one has enough.
+  fc.assert(property, { numRuns: 8, seed: 1 });
   expect(unfinished).toBeGreaterThan(5);
+  fc.assert(property, { numRuns: 15 });
 });
 
 test("a few large values leave as fast as many small ones, with the same answer and events", () => {
