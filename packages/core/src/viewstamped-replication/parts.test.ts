@@ -84,6 +84,19 @@ test("and the first question after a reported loss", () => {
   expect(toBackup(asked(lost, 2))).toEqual(["newState 2"]);
 });
 
+test("until that question, prepare still waits", () => {
+  const open = after(config, asked(busy, 0, 1), broadcast("8"));
+  const back = after(config, heartbeats(open, 3, b), from(c, 1, prepareOk(1)));
+  const lost = after(config, open, request({ type: "reportLoss", node: c }));
+  for (const step of [back, lost]) {
+    expect(toBackup(step)).toEqual(["commit"]);
+    expect(toBackup(after(config, step, broadcast("9")))).toEqual([]);
+    expect(toBackup(asked(step, 1))).toEqual(["newState 1"]);
+    expect(toBackup(after(config, asked(step, 1), broadcast("9")))).toEqual(["prepare 8"]);
+    expect(toBackup(after(config, step, from(c, 1, prepareOk(7))))).toEqual(["commit", "prepare 7"]);
+  }
+});
+
 test("a backup that has gone on without asking has dropped its transfer, and is told to begin again", () => {
   const open = asked(busy, 0, 1);
   expect(toBackup(after(config, open, from(c, 1, prepareOk(1))))).toEqual([]);

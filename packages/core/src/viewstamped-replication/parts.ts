@@ -56,7 +56,18 @@ export function waitingLonger({ silentHeartbeats }: Config, progress: Progress):
     : { ...progress, parts: { ...parts, waited: Math.min(parts.waited + 1, silentHeartbeats) } };
 }
 
-/** The next question of the backup begins the transfer again. */
+/**
+ * The parts under way count as lost, so the next question of the backup begins the transfer again. Until then `prepare` still waits,
+ * since the backup would drop it.
+ */
+export function withLostParts({ silentHeartbeats }: Config, progress: Progress): Progress {
+  const { parts } = progress;
+  return parts?.phase === "more"
+    ? { ...progress, parts: { ...parts, ends: [], waited: silentHeartbeats } }
+    : withoutParts(progress);
+}
+
+/** The transfer has ended. */
 export function withoutParts({ parts: _forgotten, ...progress }: Progress): Progress {
   return progress;
 }

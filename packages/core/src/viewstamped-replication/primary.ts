@@ -6,7 +6,7 @@ import { majorityOf } from "./config.ts";
 import { andThen, leaderOf, setTimer, unchanged, withRole } from "./effects.ts";
 import { commitTo } from "./entries.ts";
 import type { PrepareOk } from "./messages.ts";
-import { waitingLonger, withoutParts } from "./parts.ts";
+import { waitingLonger, withLostParts, withoutParts } from "./parts.ts";
 import { confirmReads, startRound } from "./reads.ts";
 import { announce, commitMessage, flowToAll, sendRound, toEach } from "./replication.ts";
 import { changeRole, UNLED } from "./roles.ts";
@@ -25,8 +25,9 @@ export function onPrepareOk(config: Config, state: VrState, from: NodeId, messag
       const isPastParts = opNumber > (of.parts?.after ?? Infinity);
       // It has been silent, perhaps because its disk hung. Then it took nothing, and lacks what was sent.
       const isBack = of.silent === config.silentHeartbeats;
+      const current = isPastParts ? withoutParts(of) : of;
       const progress = {
-        ...(isPastParts || isBack ? withoutParts(of) : of),
+        ...(isBack ? withLostParts(config, current) : current),
         match: Math.max(of.match, opNumber),
         sent: Math.max(of.sent, opNumber),
         inflight: inflight.filter((last) => last > opNumber),

@@ -6,7 +6,7 @@ import type { NodeId, Send } from "../protocol.ts";
 import { othersOf } from "./config.ts";
 import { leaderOf, send, unchanged, withRole } from "./effects.ts";
 import type { Commit } from "./messages.ts";
-import { withoutParts } from "./parts.ts";
+import { withLostParts } from "./parts.ts";
 import type {
   Config,
   Primary,
@@ -95,6 +95,9 @@ export function sendRound(config: Config, state: VrState, isHeartbeat: boolean):
 /** Each end of a broken connection repeats the message that makes the other one complete what is missing. */
 export function onReportLoss(config: Config, state: VrState, { node }: ReportLoss): VrStep {
   return toOne(state, node, (progress) => {
-    return { progress: withoutParts(progress), messages: [commitMessage(config, state, node, { isLost: true })] };
+    return {
+      progress: withLostParts(config, progress),
+      messages: [commitMessage(config, state, node, { isLost: true })],
+    };
   });
 }
