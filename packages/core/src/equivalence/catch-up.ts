@@ -10,6 +10,7 @@ import { isGone } from "./coordinator.ts";
 import { andThen, send, unchanged, withVolatile } from "./effects.ts";
 import { positionAfter } from "./position.ts";
 import { deliver, enterRound, outputsOf } from "./round.ts";
+import { spreadAfterTakeover } from "./spread.ts";
 import type {
   Behind,
   CatchUp,
@@ -156,5 +157,9 @@ export function onSnapshotChunk<C extends Signature>(
     durable: { ...durable, log, snapshot },
     volatile: { ...volatile, position, waited: 0, ahead: null },
   };
-  return andThen(enterRound(context, restored, next, outputs), (entered) => askFor(context, entered, from, latest));
+  return andThen(
+    enterRound(context, restored, next, outputs),
+    (entered) => spreadAfterTakeover(context, state, entered),
+    (entered) => askFor(context, entered, from, latest),
+  );
 }

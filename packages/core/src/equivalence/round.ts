@@ -106,10 +106,9 @@ export function deliver<C extends Signature>(
       ahead: canWait(context, state) ? durable : null,
     },
   };
-  const entered = enterRound(context, delivered, next, outputs);
-  return isReplaced
-    ? andThen(entered, (replaced) => spreadAfterTakeover(context, replaced, isProposer<C>(context.config, state)))
-    : entered;
+  return andThen(enterRound(context, delivered, next, outputs), (entered) =>
+    spreadAfterTakeover(context, state, entered),
+  );
 }
 
 /**

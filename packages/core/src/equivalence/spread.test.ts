@@ -4,12 +4,14 @@ import { expect, test } from "vitest";
 import {
   HEARTBEAT,
   a,
+  alive,
   b,
   broadcast,
   c,
   command,
   configOf,
   decided,
+  from,
   messagesOf,
   rounds,
   spread,
@@ -31,12 +33,13 @@ function repeated(resendsAll: boolean, ...inputs: readonly Input<Rounds<Told>>[]
 }
 
 /** The messages that `self`, with `resendsAll`, sends to c on the last of these inputs. */
-function sentOnLast(self: NodeId, ...inputs: readonly Input<Rounds<Told>>[]) {
-  const config = roundsConfig({ ...configOf(self), resendAfterHeartbeats: 10, resendsAll: true });
-  const { effects } = inputs.reduce<Step>(({ state }, input) => rounds.step(config, state, input), {
-    state: started(self),
-    effects: [],
-  });
+function sentOnLast(self: NodeId, ...inputs: readonly (Input<Rounds<Told>> | "restart")[]) {
+  const config = roundsConfig({ ...configOf(self), undeliveredMax: 100, resendAfterHeartbeats: 10, resendsAll: true });
+  const { effects } = inputs.reduce<Step>(
+    ({ state }, input) =>
+      input === "restart" ? rounds.start(config, state.durable) : rounds.step(config, state, input),
+    { state: started(self), effects: [] },
+  );
   return spreadTo(c, effects);
 }
 
@@ -48,7 +51,10 @@ function spreadTo(to: NodeId, effects: Step["effects"]) {
 
 const CLAIM = { type: "coordinate", replaces: 0 } as const;
 const ownDelivered = (round: number) => decided(round, messagesOf(b, 1, "x"));
-const replaced = decided(1, { from: c, life: 1, first: 1, contents: [CLAIM] });
+const CLAIM_OF_C = { from: c, life: 1, first: 1, contents: [CLAIM] };
+const replaced = decided(1, CLAIM_OF_C);
+/** The number of the first message in each portion. */
+const firstsOf = (portions: ReturnType<typeof spreadTo>) => portions.map(({ first }) => first);
 
 test("by default: as many as fit into a proposal, even if some have just been delivered", () => {
   expect(repeated(false)).toEqual([]);
@@ -84,6 +90,38 @@ test("with resendsAll, it gets all from the former coordinator", () => {
 test("with resendsAll, it gets the first portion of a rival, and those from its claim on", () => {
   const rival = [broadcast("1", "2", "3", "4"), HEARTBEAT, HEARTBEAT];
   expect(sentOnLast(b, ...rival, replaced)).toEqual([spread(1, "1", "2"), { ...spread(5), contents: [CLAIM] }]);
+});
+
+test("with resendsAll, it gets all from a former coordinator that has restarted, and so has a claim", () => {
+  expect(firstsOf(sentOnLast(a, "restart", broadcast("1", "2", "3", "4"), HEARTBEAT, replaced))).toEqual([1, 3, 5]);
+});
+
+test("with resendsAll, it also does if the former coordinator learns of it through a snapshot", () => {
+  const restoredWith = (node: NodeId, since: number) => {
+    const snapshot = { index: 2, round: 2, position: { delivered: [], coordinator: { node, life: 1, since } } };
+    const chunk = from(c, { type: "snapshot", snapshot, at: 0, count: 1, chunk: "s", next: 3, latest: 3, entries: [] });
+    return firstsOf(sentOnLast(a, broadcast("x", "y", "z"), from(c, alive(3)), chunk));
+  };
+  expect(restoredWith(c, 2)).toEqual([1, 3]);
+  expect(restoredWith(a, 0)).toEqual([]);
+});
+
+test("with resendsAll, it gets the same from a node that was a rival until an earlier round ended", () => {
+  const rival = [broadcast("1", "2", "3", "4"), HEARTBEAT, HEARTBEAT, broadcast("6", "7")];
+  const ordinary = decided(1, messagesOf(a, 1, "u"));
+  expect(sentOnLast(b, ...rival, ordinary)).toEqual([]);
+  expect(firstsOf(sentOnLast(b, ...rival, ordinary, decided(2, CLAIM_OF_C)))).toEqual([1, 5, 7]);
+});
+
+test("with resendsAll, the next coordinator after it does not get those again", () => {
+  const rival = [broadcast("1", "2", "3", "4"), HEARTBEAT, HEARTBEAT, broadcast("6", "7")];
+  const again = decided(2, { from: a, life: 1, first: 1, contents: [{ ...CLAIM, replaces: 1 }] });
+  expect(firstsOf(sentOnLast(b, ...rival, replaced, again))).toEqual([1]);
+});
+
+test("with resendsAll, it gets all from a rival whose claim was delivered too late", () => {
+  const both = decided(1, CLAIM_OF_C, { ...messagesOf(b, 1), contents: [CLAIM] });
+  expect(firstsOf(sentOnLast(b, HEARTBEAT, HEARTBEAT, broadcast("2", "3", "4"), both))).toEqual([2, 4]);
 });
 
 test("with resendsAll, the rival that has won sends nothing", () => {

@@ -42,17 +42,24 @@ export function sinceSpreadAfter(
 }
 
 /**
- * With `resendsAll`, when another node has become the coordinator. The first portion closes a short gap that it may have. If this node
- * `wasProposer`, it has also held messages back: all as the coordinator, and those from its own claim on as a rival.
+ * With `resendsAll`, if another node has become the coordinator since the state `before`. The first portion closes a short gap that it
+ * may have. A proposer has also held messages back: all as the coordinator, and those from its own claim on as a rival.
  */
 export function spreadAfterTakeover<C extends Signature>(
   context: Context<C>,
+  before: RoundsState<C>,
   state: RoundsState<C>,
-  wasProposer: boolean,
 ): RoundsStep<C> {
-  const portions = context.config.resendsAll === true ? ownSpreads(context, state) : [];
-  // -1 for a former coordinator, which has no claim.
-  const claimAt = portions.findIndex(({ contents }) => contents.some(({ type }) => type === "coordinate"));
-  const due = portions.filter((_, at) => at === 0 || (wasProposer && at >= claimAt));
+  const { config } = context;
+  const former = before.volatile.position.coordinator;
+  const isReplaced = state.volatile.position.coordinator.since !== former.since;
+  const portions = isReplaced && config.resendsAll === true ? ownSpreads(context, state) : [];
+  // The claim stays if a decision has ended this node's time as a rival. It is -1 if the claim was delivered.
+  const claimAt = portions.findIndex(({ contents }) =>
+    contents.some((content) => content.type === "coordinate" && content.replaces === former.since),
+  );
+  const hasHeld = claimAt >= 0 || isProposer<C>(config, before);
+  const heldFrom = former.node === config.self ? 0 : claimAt;
+  const due = portions.filter((_, at) => at === 0 || (hasHeld && at >= heldFrom));
   return { state, effects: due.flatMap((spread) => sendToOthers(context, spread)) };
 }
