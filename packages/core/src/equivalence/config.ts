@@ -28,8 +28,8 @@ export type RoundsOptions<K> = {
    */
   readonly goneAfterHeartbeats?: number;
   /**
-   * Whether a node sends all its undelivered messages again if none of them was delivered for `resendAfterHeartbeats`, and after a
-   * takeover all that it has held back as a proposer. By default it sends as many as fit into a proposal, which is too
+   * Whether a node sends all its undelivered messages again if none of them was delivered for `resendAfterHeartbeats`, and all that it
+   * has held back if it is a proposer when another node takes over. By default it sends as many as fit into a proposal, which is too
    * few for a busy node if that number of heartbeats is high.
    */
   readonly resendsAll?: boolean;

@@ -106,11 +106,11 @@ test("with resendsAll, it also does if the former coordinator learns of it throu
   expect(restoredWith(a, 0)).toEqual([]);
 });
 
-test("with resendsAll, it gets the same from a node that was a rival until an earlier round ended", () => {
+test("with resendsAll, it gets only the first portion of a node that was a rival until an earlier round ended", () => {
   const rival = [broadcast("1", "2", "3", "4"), HEARTBEAT, HEARTBEAT, broadcast("6", "7")];
   const ordinary = decided(1, messagesOf(a, 1, "u"));
   expect(sentOnLast(b, ...rival, ordinary)).toEqual([]);
-  expect(firstsOf(sentOnLast(b, ...rival, ordinary, decided(2, CLAIM_OF_C)))).toEqual([1, 5, 7]);
+  expect(firstsOf(sentOnLast(b, ...rival, ordinary, decided(2, CLAIM_OF_C)))).toEqual([1]);
 });
 
 test("with resendsAll, the next coordinator after it does not get those again", () => {

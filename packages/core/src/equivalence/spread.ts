@@ -54,12 +54,11 @@ export function spreadAfterTakeover<C extends Signature>(
   const former = before.volatile.position.coordinator;
   const isReplaced = state.volatile.position.coordinator.since !== former.since;
   const portions = isReplaced && config.resendsAll === true ? ownSpreads(context, state) : [];
-  // The claim stays if a decision has ended this node's time as a rival. It is -1 if the claim was delivered.
-  const claimAt = portions.findIndex(({ contents }) =>
-    contents.some((content) => content.type === "coordinate" && content.replaces === former.since),
-  );
-  const hasHeld = claimAt >= 0 || isProposer<C>(config, before);
+  // -1 if the claim was delivered.
+  const claimAt = portions.findIndex(({ contents }) => contents.some(({ type }) => type === "coordinate"));
   const heldFrom = former.node === config.self ? 0 : claimAt;
-  const due = portions.filter((_, at) => at === 0 || (hasHeld && at >= heldFrom));
+  // An earlier rival has often been cut off, so the coordinator would drop these copies after a gap, and they would delay votes.
+  const wasProposer = isProposer<C>(config, before);
+  const due = portions.filter((_, at) => at === 0 || (wasProposer && at >= heldFrom));
   return { state, effects: due.flatMap((spread) => sendToOthers(context, spread)) };
 }
