@@ -211,8 +211,8 @@ test("in any cluster each delivery has its arrow, and cards stand one below the 
       }
     },
   );
-  await assertUntilEnough(property, 50, () => {
-    // The sample shows everything at least once.
-    expect(Object.entries(sample).filter(([, number]) => number === 0)).toEqual([]);
+  await assertUntilEnough(property, 50, (samples) => {
+    // Everything occurs at least once for each sample.
+    expect(Object.entries(sample).filter(([, number]) => number < samples)).toEqual([]);
   });
 });

@@ -66,7 +66,7 @@ function depthOf(subject: Cluster | Model): number {
 }
 
 describe("several searches of random clusters", () => {
-  let divided = 0;
+  let [clusters, divided] = [0, 0];
   const RUNS = 12;
   const BUDGETS = [0, 1] as const;
   const networks = (["none", "fifo"] as const).flatMap((order) =>
@@ -76,6 +76,7 @@ describe("several searches of random clusters", () => {
     fc.property(fc.constantFrom(...some).chain(randomCluster), schedules, ({ subject }, schedule) => {
       const { unclaimed, claims } = claimByClaim(subject());
       const depthMax = depthOf(unclaimed);
+      clusters++;
       for (const one of [unclaimed, ...claims]) if (assertSame(one, depthMax, schedule)) divided++;
     });
 
@@ -84,6 +85,8 @@ describe("several searches of random clusters", () => {
   });
 
   afterAll(async () => {
+    // Skipped if only one of the tests above was run.
+    if (clusters < networks.length * RUNS) return;
     await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, (samples) => {
       expect(divided).toBeGreaterThan(50 * samples);
     });

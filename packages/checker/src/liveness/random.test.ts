@@ -15,7 +15,7 @@ test("the engine and the naive explorer judge runs of random models alike", asyn
   await assertUntilEnough(property, 200, (samples) => {
     expect(sample.verdicts("holds")).toBeGreaterThan(50 * samples);
     expect(sample.verdicts("violated")).toBeGreaterThan(50 * samples);
-    expect(sample.loops).toBeGreaterThan(0);
+    expect(sample.loops).toBeGreaterThanOrEqual(samples);
     expect(sample.ends).toBeGreaterThan(20 * samples);
   });
 });

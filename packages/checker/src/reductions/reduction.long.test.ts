@@ -61,7 +61,7 @@ describe("a reduced search of random clusters has the verdicts and the shortest 
       const smaller = all.filter(({ full, reduced, isReduced }) => isReduced && reduced < full);
       expect(smaller.length).toBeGreaterThan(40 * samples);
       expect(smaller.filter(({ verdict }) => verdict.violated !== null).length).toBeGreaterThan(5 * samples);
-      expect(smaller.some(({ on }) => on.includes("immediate restarts"))).toBe(true);
+      expect(smaller.filter(({ on }) => on.includes("immediate restarts")).length).toBeGreaterThanOrEqual(samples);
       expect(smaller.filter(({ on }) => on.includes("covered states")).length).toBeGreaterThan(20 * samples);
     });
   });

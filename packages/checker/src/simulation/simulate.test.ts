@@ -68,8 +68,9 @@ async function compare(subject: Cluster | Model): Promise<string | null> {
 test("random models: what runs find broken is broken, and their traces can be replayed", async () => {
   const kinds: (string | null)[] = [];
   const property = fc.asyncProperty(randomModel, async ({ subject }) => void kinds.push(await compare(subject())));
-  await assertUntilEnough(property, 400, () => {
-    for (const kind of ["always", "step", "quiescent", "deadlock", null]) expect(kinds).toContain(kind);
+  await assertUntilEnough(property, 400, (samples) => {
+    for (const kind of ["always", "step", "quiescent", "deadlock", null])
+      expect(kinds.filter((its) => its === kind).length, String(kind)).toBeGreaterThanOrEqual(samples);
   });
 });
 

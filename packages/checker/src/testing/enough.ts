@@ -6,7 +6,7 @@
 import { randomInt } from "node:crypto";
 import fc from "fast-check";
 
-/** If one sample in twenty lacks a kind of case, it and four more lack it about once in three million runs. */
+/** Enough to outweigh one poor sample, if a count is usually well above its limit. */
 const MORE_SAMPLES_MAX = 4;
 
 /**
