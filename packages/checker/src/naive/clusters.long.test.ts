@@ -46,11 +46,11 @@ describe("the engine and the naive explorer find the same in random clusters", (
     // Skipped if only one of the tests above was run.
     if (sample.size < networks.length * RUNS) return;
     await assertMoreUntilEnough(agreeWith(...networks), networks.length * RUNS, (samples) => {
-      const verbs = new Set([...sample.actions].map((name) => name.split(" ")[0]));
       const node = ["crash", "restart", "stop", "persist", "timeout", "request"];
-      expect(verbs).toEqual(
+      expect(new Set(sample.verbs.keys())).toEqual(
         new Set([...node, "deliver", "duplicate", "forge", "lose", "partition", "heal", "synchronise"]),
       );
+      for (const [verb, subjects] of sample.verbs) expect(subjects, verb).toBeGreaterThanOrEqual(samples);
       expect(sample.brokenBy("always")).toBeGreaterThan(10 * samples);
       expect(sample.brokenBy("step")).toBeGreaterThan(5 * samples);
       expect(sample.brokenBy("quiescent")).toBeGreaterThan(5 * samples);

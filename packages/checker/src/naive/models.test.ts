@@ -14,7 +14,8 @@ test("the engine and the naive explorer find the same in random models", async (
   );
   await assertUntilEnough(property, RUNS, (samples) => {
     expect(sample.size).toBe(RUNS * samples);
-    expect(sample.actions).toEqual(new Set(["action0", "action1", "action2", "action3"]));
+    expect(new Set(sample.verbs.keys())).toEqual(new Set(["action0", "action1", "action2", "action3"]));
+    for (const [verb, subjects] of sample.verbs) expect(subjects, verb).toBeGreaterThanOrEqual(samples);
     expect(sample.brokenBy("always")).toBeGreaterThan(5 * samples);
     expect(sample.brokenBy("step")).toBeGreaterThan(5 * samples);
     expect(sample.brokenBy("quiescent")).toBeGreaterThan(5 * samples);

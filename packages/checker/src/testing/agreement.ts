@@ -97,7 +97,8 @@ export class Sample {
   quiescent = 0;
   /** The subjects that were explored completely. */
   exhausted = 0;
-  readonly actions: Set<string> = new Set();
+  /** For the first word of each action's name, the number of subjects with such an action. */
+  readonly verbs: Map<string, number> = new Map();
   readonly #broken: string[] = [];
 
   add(findings: NaiveResult, statesMax: number): void {
@@ -106,7 +107,8 @@ export class Sample {
     if (findings.depth > 3) this.deeperThan3++;
     if (findings.reached.length > 0) this.reached++;
     if (findings.quiescent > 0) this.quiescent++;
-    for (const action of Object.keys(findings.actions)) this.actions.add(action);
+    const verbs = new Set(Object.keys(findings.actions).map((name) => name.split(" ")[0] ?? name));
+    for (const verb of verbs) this.verbs.set(verb, (this.verbs.get(verb) ?? 0) + 1);
     if (findings.violated === null && findings.distinct < statesMax) this.exhausted++;
   }
 

@@ -113,7 +113,7 @@ test("with resendsAll, it gets only the first portion of a node that was a rival
   expect(firstsOf(sentOnLast(b, ...rival, ordinary, decided(2, CLAIM_OF_C)))).toEqual([1]);
 });
 
-test("with resendsAll, the next coordinator after it does not get those again", () => {
+test("with resendsAll, a rival sends what it has held back after one takeover, and not again after the next", () => {
   const rival = [broadcast("1", "2", "3", "4"), HEARTBEAT, HEARTBEAT, broadcast("6", "7")];
   const again = decided(2, { from: a, life: 1, first: 1, contents: [{ ...CLAIM, replaces: 1 }] });
   expect(firstsOf(sentOnLast(b, ...rival, replaced, again))).toEqual([1]);

@@ -57,7 +57,8 @@ export function spreadAfterTakeover<C extends Signature>(
   // -1 if the claim was delivered.
   const claimAt = portions.findIndex(({ contents }) => contents.some(({ type }) => type === "coordinate"));
   const heldFrom = former.node === config.self ? 0 : claimAt;
-  // An earlier rival has often been cut off, so the coordinator would drop these copies after a gap, and they would delay votes.
+  // Not a node that was a rival in an earlier round: it has often been cut off, so the coordinator would drop its later portions
+  // after a gap, and they would delay votes.
   const wasProposer = isProposer<C>(config, before);
   const due = portions.filter((_, at) => at === 0 || (wasProposer && at >= heldFrom));
   return { state, effects: due.flatMap((spread) => sendToOthers(context, spread)) };
