@@ -1,4 +1,4 @@
-import { rmSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -45,30 +45,27 @@ test("three members serve, a killed one is reported, and Ctrl-C stops the others
   expect(stderr.match(/\| .* stopped$/gm)).toHaveLength(2);
 });
 
-test("a member that can't start ends the others, with its reason and its exit code", async () => {
-  const [base = 0] = await freePorts(PORTS);
-  const { code, stderr } = await workplace.quorate(
-    "cluster",
-    "--size",
-    "1",
-    "--base-port",
-    String(base),
-    "--data-dir",
-    "broken",
-    "--",
-    "--max-txn-ops",
-    "0",
-  );
-  expect(stderr).toContain("quorate: m1 has ended: exit code 78. The end of its log:\n");
-  expect(stderr).toContain('--max-txn-ops is "0"');
-  expect(code).toBe(EXIT.configuration);
+test.each([
+  [["--protocol", "rafft"], EXIT.configuration, /^quorate: --protocol is "rafft": .* Did you mean raft\?\n$/],
+  [
+    ["--", "--max-txn-op", "4"],
+    EXIT.usage,
+    /^quorate: There is no flag --max-txn-op\. Did you mean --max-txn-ops\?\n$/,
+  ],
+  [["--", "--name"], EXIT.usage, /^quorate: option '--name <name>' argument missing\n/],
+])("%j is reported before anything is made", async (words, exitCode, message) => {
+  const { code, stderr } = await workplace.quorate("cluster", "--data-dir", "never", ...words);
+  expect(stderr).toMatch(message);
+  expect(code).toBe(exitCode);
+  expect(existsSync(join(workplace.folder, "never"))).toBe(false);
 });
 
-test("a port in use ends the cluster with an error that names it", async () => {
+test("a member that can't start ends the others, with its reason and its exit code", async () => {
   const [base = 0] = await freePorts(PORTS);
   const taken = createServer();
   await new Promise<void>((resolve) => taken.listen(base, "127.0.0.1", resolve));
   const { code, stderr } = await workplace.quorate("cluster", "--base-port", `${base}`, "--data-dir", "taken");
+  expect(stderr).toContain("quorate: m1 has ended: exit code 71. The end of its log:\n");
   expect(stderr).toContain(`Another process listens at 127.0.0.1:${base}.`);
   expect(code).toBe(EXIT.system);
   await new Promise((resolve) => taken.close(resolve));

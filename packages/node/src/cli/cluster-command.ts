@@ -3,12 +3,14 @@
 import { join } from "node:path";
 import { errorText } from "@quorate/core/words";
 import pc from "picocolors";
-import { LocalMember } from "./local-member.ts";
+import { LocalMember, memberEnvironment } from "./local-member.ts";
 import type { LocalMemberPlan } from "./local-member.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { compareWithData } from "./known-cluster.ts";
 import { quoted } from "./next-command.ts";
+import type { ServeWords } from "./serve-flags.ts";
+import { serveOptions } from "./serve-options.ts";
 import { table } from "./table.ts";
 import { makeFolder } from "../folders.ts";
 
@@ -27,8 +29,14 @@ export type ClusterOptions = {
 /** The maximum time until the members serve. */
 const START_MS = 60_000;
 
-export async function clusterCommand(options: ClusterOptions): Promise<ExitCode> {
+/** @param readFlags reads flags as `quorate serve` does */
+export async function clusterCommand(
+  options: ClusterOptions,
+  readFlags: (flags: readonly string[]) => ServeWords,
+): Promise<ExitCode> {
   const plans = plansOf(options);
+  // A wrong flag is reported before any folder or process is made.
+  for (const { words } of plans) serveOptions(readFlags(words.slice(1)), memberEnvironment());
   try {
     makeFolder(options.dataDir, 0o700);
   } catch (error) {

@@ -4,6 +4,7 @@ import { InvalidArgumentError, Option } from "commander";
 import type { Command } from "commander";
 import * as z from "zod";
 import type { ExitCode } from "../exit.ts";
+import { readServeFlags } from "./serve-flags.ts";
 
 const options = z.object({
   size: z.number(),
@@ -45,7 +46,9 @@ Examples:
       const { clusterCommand } = await import("./cluster-command.ts");
       const { protocol, ...given } = options.parse(command.opts());
       const ordered = protocol === undefined ? [] : ["--protocol", protocol];
-      finish(await clusterCommand({ ...given, flags: [...ordered, ...flags] }));
+      finish(
+        await clusterCommand({ ...given, flags: [...ordered, ...flags] }, (words) => readServeFlags(program, words)),
+      );
     });
 }
 

@@ -28,6 +28,11 @@ const PROBE_MS = 100;
 const STOP_MS = 15_000;
 const LAST_LINES = 5;
 
+/** The user's variables, without the file of flags, which describes a single member. */
+export function memberEnvironment(): NodeJS.ProcessEnv {
+  return { ...process.env, QUORATE_CONFIG_FILE: "" };
+}
+
 export class LocalMember {
   readonly plan: LocalMemberPlan;
   /** Resolves when the process has ended, with the reason. */
@@ -45,7 +50,7 @@ export class LocalMember {
       // Ctrl-C reaches only this process, which then stops the members. If it ends, they notice by the closed channel.
       detached: true,
       stdio: ["ignore", "pipe", "pipe", "ipc"],
-      env: { ...process.env, QUORATE_CONFIG_FILE: "" },
+      env: memberEnvironment(),
     });
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       if (stream !== null) createInterface({ input: stream }).on("line", (line) => this.#onLine(line, showsLogs));

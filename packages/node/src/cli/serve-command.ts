@@ -2,15 +2,12 @@
 
 import { errorText } from "@quorate/core/words";
 import { startCompilingLittle } from "../compiler.ts";
-import { loadOptions } from "../config/load.ts";
 import type { NodeOptions } from "../config/options.ts";
-import { ConfigError } from "../config/problems.ts";
 import { addressOf, urlOf } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
 import { letHeapGrow, letNewSpaceGrow, tuneCollector } from "../memory.ts";
 import { startNode } from "../node.ts";
 import type { RunningNode } from "../node.ts";
-import { protocolNames } from "../protocols/load.ts";
 import { compactedOf, keyCountOf, revisionOf } from "../store/index.ts";
 import { memberEvents } from "../telemetry/events.ts";
 import { healthSourceOf } from "../telemetry/health.ts";
@@ -26,13 +23,14 @@ import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { endOf } from "../failures.ts";
 import type { ServeWords } from "./serve-flags.ts";
+import { serveOptions } from "./serve-options.ts";
 import { exitAtOnce, stopRequests } from "./signals.ts";
 
 /** Runs a member to its end. Calls `onServing` when it serves clients. */
 export async function serveCommand(words: ServeWords, onServing: () => void): Promise<ExitCode> {
   // Not before the modules are loaded: once a setting of V8 has changed, Node can't use the compiled form of its own modules.
   tuneCollector();
-  const { options, warnings } = optionsOf(words);
+  const { options, warnings } = serveOptions(words, process.env);
   const log = logOf(options);
   for (const warning of warnings) log.warn({}, warning);
   if (!options.sync) log.warn({}, "--unsafe-no-fsync: a crash of the machine may lose acknowledged writes");
@@ -69,23 +67,6 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
       );
       exitAtOnce(EXIT.storage, true);
     }
-  }
-}
-
-function optionsOf({ flags, configFile, problems }: ServeWords): ReturnType<typeof loadOptions> {
-  try {
-    return loadOptions({
-      purpose: "serve",
-      flags,
-      configFile,
-      problems,
-      environment: process.env,
-      protocols: protocolNames,
-    });
-  } catch (error) {
-    // Unknown words are wrong usage; wrong values are a wrong configuration.
-    if (error instanceof ConfigError && problems.length > 0) throw new UserError(EXIT.usage, endOf(error).message);
-    throw error;
   }
 }
 

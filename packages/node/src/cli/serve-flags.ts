@@ -50,6 +50,12 @@ export function serveWords(command: Command, argumentCount = 0): ServeWords {
   };
 }
 
+/** Reads `words` as `quorate serve` would, without running it. Errors and help are printed as `program` prints them. */
+export function readServeFlags(program: Command, words: readonly string[]): ServeWords {
+  const command = addServeFlags(program.createCommand(`${program.name()} serve`).copyInheritedSettings(program));
+  return serveWords(command.parse(words, { from: "user" }));
+}
+
 function attributeOf(name: FlagName): string {
   return new Option(`--${name}`).attributeName();
 }
