@@ -2,6 +2,7 @@
 
 import { Etcd3 } from "etcd3";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { ApiClient } from "../api/testing/client.ts";
 import { served, words } from "./testing/member.ts";
 import { Workplace } from "./testing/workplace.ts";
 
@@ -14,16 +15,21 @@ const value = Buffer.alloc(100_000, "v");
 const groups = Array.from({ length: GROUPS }, (_, group) => `${100 + group}`);
 const LEASE = 7;
 
-/** A client of a member with a heap of 128 MiB and 300 MB of data, all on one lease. */
-async function filled(name: string): Promise<Etcd3> {
+/** The URL of a new member with a heap of 128 MiB. */
+async function started(name: string): Promise<string> {
   const line = await words(name, "--unsafe-no-fsync");
   const member = workplace.start(line, { NODE_OPTIONS: "--max-old-space-size=128" });
-  const client = new Etcd3({ hosts: (await served(member)).clients[0] ?? "" });
   onTestFinished(async () => {
-    client.close();
     member.child.kill("SIGKILL");
     await member.ended;
   });
+  return (await served(member)).clients[0] ?? "";
+}
+
+/** A client of such a member with 300 MB of data, all on one lease. */
+async function filled(name: string): Promise<Etcd3> {
+  const client = new Etcd3({ hosts: await started(name) });
+  onTestFinished(() => client.close());
   await client.leaseClient.leaseGrant({ ID: LEASE, TTL: 3_600 });
   for (const group of groups) {
     for (let key = 0; key < KEYS_IN_GROUP; key++) {
@@ -37,6 +43,20 @@ async function filled(name: string): Promise<Etcd3> {
 async function expectEmpty(client: Etcd3): Promise<void> {
   await expect.poll(() => client.getAll().count(), { timeout: 60_000 }).toBe(0);
 }
+
+test("puts that arrive together with more data than the heap are carried out or refused", async () => {
+  const client = new ApiClient(new URL(await started("puts")).host);
+  onTestFinished(() => client.close());
+  // A connection sends a frame of each in turn. With this size the last frames are tiny, and arrive in one piece.
+  const long = Buffer.alloc(512 * 1024, "v");
+  const puts = Array.from({ length: 300 }, (_, key) =>
+    client.call("KV", "Put", { key: Buffer.from(`${key}`), value: long }),
+  );
+  const ends = await Promise.all(puts.map((put) => put.then(() => "ok", String)));
+  expect(ends.filter((end) => !/^ok$|too many requests|space exceeded|timed out/.test(end))).toEqual([]);
+  const stored = await client.call("KV", "Range", { key: Buffer.from("0"), serializable: true });
+  expect(stored).toHaveProperty("header");
+});
 
 test("a lease with more data than the heap ends", async () => {
   const client = await filled("lease");

@@ -35,4 +35,4 @@ export interface Exchange {
 }
 
 /** Counts the calls of a client that run, since its going away does not stop the work. */
-export type Work = { workBegins(): void; workEnds(): void };
+export type Work = { workBegins(requestBytes: number): void; workEnds(): void };

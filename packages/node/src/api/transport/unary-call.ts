@@ -82,7 +82,7 @@ export class UnaryCall implements UnaryContext, ExchangeListener {
   }
 
   #carryOut(message: Uint8Array): void {
-    this.#work.workBegins();
+    this.#work.workBegins(message.length);
     this.#call(message, this).then(
       (response) => {
         this.#work.workEnds();

@@ -195,6 +195,25 @@ test("requests of many clients that take long to read are read in several turns"
   expect(most).toBeLessThanOrEqual(2);
 });
 
+test("long requests that end in one piece begin in several turns, and none is lost", async () => {
+  const client = await greeted();
+  const message = framed(Buffer.alloc(4 * 1024 * 1024));
+  const streams = [1, 3, 5];
+  for (const stream of streams) {
+    client.write(headers(stream, LATER));
+    for (let at = 0; at < message.length - 5; at += 16_384)
+      client.write(data(stream, message.subarray(at, at + 16_384), 0));
+  }
+  client.write(frameOf(TYPE.ping, 0, 0, Buffer.alloc(8)));
+  await client.wait(TYPE.ping, 0);
+  client.write(...streams.map((stream) => data(stream, message.subarray(-5))));
+  const counts = new Set<number>();
+  while (later.length < streams.length) counts.add(await turn().then(() => later.length));
+  expect([...counts].filter((count) => count > 0)).toContain(2);
+  for (const answer of later) answer(Buffer.from("hello"));
+  for (const stream of streams) await demandEcho(client, stream);
+});
+
 test("an answer that comes before the request is whole asks the client to stop, and the rest is ignored", async () => {
   const client = await greeted();
   client.write(headers(1, "/test/None"));

@@ -40,6 +40,11 @@ export type ConnectionOptions = {
 
 /** The time for a client to receive the reason before its connection is closed. */
 const FAREWELL_MS = 1_000;
+/**
+ * After so many bytes of requests have begun with one piece, its rest waits for the next turn. A piece can have the ends of a
+ * thousand long requests. Each is in the heap until its promise is settled, even if it is refused at once.
+ */
+const BEGUN_BYTES_MAX = 4 * 1024 * 1024;
 const PRIORITY_BYTES = 5;
 const PING_BYTES = 8;
 
@@ -58,6 +63,8 @@ export class Connection implements StreamHost {
   readonly #waiting = new Set<Stream>();
   /** The number of running calls, including those whose stream was reset. */
   #working = 0;
+  /** The size of the requests that have begun with the current piece. */
+  #begunBytes = 0;
   #lastStream = 0;
   #preface: Buffer = Buffer.alloc(0);
   #isGreeted = false;
@@ -110,8 +117,9 @@ export class Connection implements StreamHost {
   }
 
   /** Counts a call until it is done, since resetting its stream does not stop the work. */
-  workBegins(): void {
+  workBegins(requestBytes: number): void {
     this.#working += 1;
+    this.#begunBytes += requestBytes;
   }
 
   workEnds(): void {
@@ -198,15 +206,18 @@ export class Connection implements StreamHost {
 
   // --- receiving
 
-  #onBytes(piece: Buffer): void {
-    if (this.#isClosed) return;
+  /** Returns the bytes that have to wait for the next turn, or null. */
+  #onBytes(piece: Buffer): Buffer | null {
+    if (this.#isClosed) return null;
+    this.#begunBytes = 0;
     try {
-      const rest = this.#isGreeted ? piece : this.#afterPreface(piece);
-      if (rest !== null) this.#cutter.push(rest, (frame) => this.#take(frame));
+      const frames = this.#isGreeted ? piece : this.#afterPreface(piece);
+      return frames === null ? null : this.#cutter.push(frames, (frame) => this.#take(frame));
     } catch (error) {
       if (error instanceof ConnectionError) this.#fail(error.code, error.message);
       else if (error instanceof HpackError) this.#fail(ERROR.compression, error.message);
       else throw error;
+      return null;
     }
   }
 
@@ -257,7 +268,7 @@ export class Connection implements StreamHost {
         throw new ConnectionError(ERROR.protocol, "clients do not push");
       // A client that leaves closes the connection itself. Frames of other types are ignored.
     }
-    return !this.#isClosed;
+    return !this.#isClosed && this.#begunBytes < BEGUN_BYTES_MAX;
   }
 
   /** The stream, or null if it has ended: late frames for it are ignored. */

@@ -74,10 +74,12 @@ export class FrameCutter {
   /**
    * Calls `take` with each complete frame, as long as it returns true. Payloads are parts of the received buffers.
    *
+   * @returns the bytes after the frame for which `take` has returned false, which have to be pushed again; null if there are none
    * @throws ConnectionError if a frame is too long
    */
-  push(piece: Buffer, take: (frame: Frame) => boolean): void {
+  push(piece: Buffer, take: (frame: Frame) => boolean): Buffer | null {
     const bytes = this.#rest.length === 0 ? piece : Buffer.concat([this.#rest, piece]);
+    this.#rest = NOTHING;
     let at = 0;
     while (bytes.length - at >= HEAD_BYTES) {
       const length = bytes.readUIntBE(at, 3);
@@ -91,9 +93,10 @@ export class FrameCutter {
         payload: bytes.subarray(at + HEAD_BYTES, end),
       };
       at = end;
-      if (!take(frame)) return;
+      if (!take(frame)) return at < bytes.length ? bytes.subarray(at) : null;
     }
-    this.#rest = at === bytes.length ? NOTHING : bytes.subarray(at);
+    if (at < bytes.length) this.#rest = bytes.subarray(at);
+    return null;
   }
 }
 

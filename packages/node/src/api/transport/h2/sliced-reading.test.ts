@@ -4,13 +4,19 @@ import { setImmediate as turn } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SlicedReading } from "./sliced-reading.ts";
 
-/** Each piece takes 10 ms to read, so a slice has two. */
+/** Each piece takes 10 ms to read, so a slice has two. A reader gives back what comes after a bar. */
 function open() {
   const pieces: string[] = [];
   const reading = new SlicedReading(() => 10 * pieces.length);
   const client = (isFull = (): boolean => false) => {
-    const socket = new Socket();
-    reading.read(socket, { onPiece: (piece) => void pieces.push(piece.toString()), isFull });
+    // It is never connected, so each read waits for that.
+    const socket = new Socket().setMaxListeners(0);
+    const onPiece = (piece: Buffer): Buffer | null => {
+      const bar = piece.indexOf("|");
+      pieces.push(piece.toString("latin1", 0, bar < 0 ? piece.length : bar));
+      return bar < 0 ? null : piece.subarray(bar + 1);
+    };
+    reading.read(socket, { onPiece, isFull });
     const send = (...texts: string[]): void => {
       for (const text of texts) socket.push(text);
     };
@@ -84,7 +90,21 @@ test("what waits stays in the socket, in order, even if the reader resumes that"
   await new Promise((resolve) => process.nextTick(resolve));
   expect(socket.readableLength).toBe(3);
   await turn();
+  await turn();
   expect(pieces.join("")).toBe("12345");
+});
+
+test("the rest of a piece comes in the next turn, after other clients and before the end", async () => {
+  const { pieces, client } = open();
+  const [a, b] = [client(), client()];
+  await turn();
+  a.send("a1|a2|a3");
+  b.send("b1");
+  a.socket.push(null);
+  a.socket.on("end", () => pieces.push("end"));
+  const seen = [pieces.join(" ")];
+  while (seen.length < 3) seen.push(await turn().then(() => pieces.join(" ")));
+  expect(seen).toEqual(["a1", "a1 a2", "a1 a2 b1 a3 end"]);
 });
 
 test("the last piece comes before the end, also if it has to wait", async () => {

@@ -6,7 +6,8 @@
 import type { Socket } from "node:net";
 
 export type Reader = {
-  readonly onPiece: (piece: Buffer) => void;
+  /** Returns null, or the rest of the piece if the slice has to end before it. */
+  readonly onPiece: (piece: Buffer) => Buffer | null;
   /** Whether the reader has paused the socket itself. Then it also resumes it. */
   readonly isFull: () => boolean;
 };
@@ -30,9 +31,10 @@ export class SlicedReading {
   read(socket: Socket, reader: Reader): void {
     socket.on("data", (piece: Buffer) => {
       const end = this.#sliceEnd();
-      if (this.#spentMs < SLICE_MS) return this.#give(reader, piece);
+      const rest = this.#spentMs < SLICE_MS ? this.#give(reader, piece) : piece;
+      if (rest === null) return;
       // Back in the socket, the piece comes before its end, and keeps it from reading much more.
-      socket.pause().unshift(piece);
+      socket.pause().unshift(rest);
       this.#waiting.set(socket, reader);
       end.ref();
     });
@@ -43,10 +45,11 @@ export class SlicedReading {
     return (this.#turn ??= setImmediate(() => this.#nextSlice()).unref());
   }
 
-  #give(reader: Reader, piece: Buffer): void {
+  #give(reader: Reader, piece: Buffer): Buffer | null {
     const begun = this.#now();
-    reader.onPiece(piece);
-    this.#spentMs += this.#now() - begun;
+    const rest = reader.onPiece(piece);
+    this.#spentMs += rest === null ? this.#now() - begun : SLICE_MS;
+    return rest;
   }
 
   #nextSlice(): void {
@@ -58,7 +61,7 @@ export class SlicedReading {
         return;
       }
       this.#waiting.delete(socket);
-      // This emits what the socket has. Further data wait behind those of the others.
+      // This emits what the socket has, or from Node 26 on its first piece. Further data wait behind those of the others.
       socket.read();
       if (!reader.isFull()) socket.resume();
     }
