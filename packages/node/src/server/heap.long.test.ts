@@ -1,6 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 
+/** So small that V8's own limit, which includes the space for new objects, is far above it. */
+const HEAP_MIB = 100;
+
 /** This runs in a separate process with a small heap. It fills a part of the heap, then more, and then releases everything. */
 const PROGRAM = `
   import { constants, PerformanceObserver } from "node:perf_hooks";
@@ -11,8 +14,7 @@ const PROGRAM = `
   // A list takes 2 MB. V8 ends a process that collects garbage again and again near the limit, so this does it once for each share.
   const fill = (share) => {
     gc();
-    const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-    for (let room = share * limit - used; room > 0; room -= 2_000_000) held.push(new Array(250_000).fill(0.5));
+    for (let room = share * ${HEAP_MIB} * 2 ** 20 - getHeapStatistics().used_heap_size; room > 0; room -= 2_000_000) held.push(new Array(250_000).fill(0.5));
   };
   const isMajor = (entry) => entry.detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR;
   // Collects garbage. Observers are told in the order in which they began, so heapFullMs knows of it before this one does.
@@ -41,7 +43,7 @@ const PROGRAM = `
 `;
 
 test("the heap counts as full if little is free after a garbage collection, and no longer once there is space", () => {
-  const flags = "--expose-gc --max-old-space-size=200 --import tsx --input-type=module --eval".split(" ");
+  const flags = `--expose-gc --max-old-space-size=${HEAP_MIB} --import tsx --input-type=module --eval`.split(" ");
   const { stdout, stderr } = spawnSync(process.execPath, [...flags, PROGRAM], { encoding: "utf8" });
   expect(stderr).toBe("");
   expect(JSON.parse(stdout)).toEqual([false, false, true, false]);

@@ -4,8 +4,9 @@
  * be able to start again.
  */
 
-import { getHeapStatistics } from "node:v8";
+import { getHeapSpaceStatistics } from "node:v8";
 import { onFullCollection } from "../full-collections.ts";
+import { oldSpaceBytes } from "../heap-limit.ts";
 
 /** The rest of the heap is needed for snapshots and answers. */
 const FULL_SHARE = 0.75;
@@ -21,10 +22,16 @@ let isObserving = false;
 export function heapFullMs(): number {
   if (!isObserving) {
     isObserving = true;
+    const fullBytes = oldSpaceBytes() * FULL_SHARE;
     onFullCollection(() => {
-      const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-      fullSince = used > limit * FULL_SHARE ? (fullSince ?? performance.now()) : null;
+      fullSince = oldBytes() > fullBytes ? (fullSince ?? performance.now()) : null;
     });
   }
   return fullSince === null ? 0 : Math.max(1, performance.now() - fullSince);
+}
+
+/** New objects don't count: most of them were made after the collection, and are garbage soon. */
+function oldBytes(): number {
+  const spaces = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith("new_"));
+  return spaces.reduce((sum, { space_used_size: used }) => sum + used, 0);
 }

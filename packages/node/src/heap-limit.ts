@@ -1,0 +1,37 @@
+/**
+ * How much of Node's heap long-lived objects can use. V8 only tells a limit that includes the space for new objects. On a large
+ * machine that is 48 to 192 MiB, depending on Node's version, however small the user has made the rest.
+ */
+
+import { totalmem } from "node:os";
+import { getHeapStatistics } from "node:v8";
+
+const MEBIBYTE = 1024 * 1024;
+
+/** V8 reserves the size of `--max-semi-space-size` so many times. */
+const SEMI_SPACES = 3;
+
+/** Without flags this is V8's whole limit, since the space for new objects is then a small share of it. */
+export function oldSpaceBytes(): number {
+  const limit = getHeapStatistics().heap_size_limit;
+  const percent = flagValue("max-old-space-size-percentage");
+  if (percent > 0) return Math.min(limit, Math.floor((machineBytes() * percent) / 100 / MEBIBYTE) * MEBIBYTE);
+  const old = flagValue("max-old-space-size");
+  if (old > 0) return Math.min(limit, old * MEBIBYTE);
+  const semi = flagValue("max-semi-space-size");
+  // V8 rounds it up to a power of two.
+  const young = semi > 0 ? SEMI_SPACES * 2 ** Math.ceil(Math.log2(semi)) * MEBIBYTE : 0;
+  return young < limit ? limit - young : limit;
+}
+
+/** The last value of one of Node's flags. As for V8, 0 means that it is not set. */
+function flagValue(name: string): number {
+  const words = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ").replaceAll("_", "-");
+  return Number([...words.matchAll(new RegExp(`--${name}[= ]([\\d.]+)`, "g"))].at(-1)?.[1] ?? 0);
+}
+
+/** The memory of the machine, or of the container if that has less. */
+function machineBytes(): number {
+  const constrained = process.constrainedMemory();
+  return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem();
+}
