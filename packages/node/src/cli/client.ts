@@ -1,11 +1,14 @@
 /** Calls members over etcd's API, and checks the form of their answers. */
 
 import { readFileSync } from "node:fs";
+import { isIP } from "node:net";
+import { checkServerIdentity } from "node:tls";
 import { Client, credentials, Metadata, status } from "@grpc/grpc-js";
 import type { ChannelCredentials, MethodDefinition, ServiceError } from "@grpc/grpc-js";
 import { errorText } from "@quorate/core/words";
 import type { z } from "zod";
 import { loadDefinition } from "../api/definition.ts";
+import { addressOf } from "../config/urls.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { TIMER_MS_MAX } from "../shell/clock.ts";
 import { nextCommand } from "./next-command.ts";
@@ -70,6 +73,9 @@ const WAIT_INTERVALS = 10;
 /** The additional time for the first piece. A member without data waits about 7 s for a leader before it says so. */
 const FIRST_PIECE_MS = 10_000;
 
+/** The server's name in a TLS handshake with an IP address. gRPC's client would send the address, which Node 26 refuses to do. */
+const NO_NAME = "address.invalid";
+
 const NO_LEADER = "etcdserver: no leader";
 const LEARNER = "etcdserver: rpc not supported for learner";
 
@@ -93,9 +99,11 @@ export class MemberClient {
     this.endpoint = endpoint.replace(/^https?:\/\//, "");
     this.#connection = connection;
     this.#credentials = credentialsFor(endpoint, connection);
-    this.#client = new Client(this.endpoint, channelCredentials(this.#credentials, connection), {
+    const { host } = addressOf(`http://${this.endpoint}`);
+    this.#client = new Client(this.endpoint, channelCredentials(this.#credentials, connection, host), {
       "grpc.max_receive_message_length": -1,
       "grpc.enable_retries": 0,
+      ...(this.#credentials !== null && isIP(host) !== 0 ? { "grpc.ssl_target_name_override": NO_NAME } : {}),
     });
   }
 
@@ -274,13 +282,18 @@ function credentialsFor(endpoint: string, connection: Connection): Credentials {
   };
 }
 
-function channelCredentials(tls: Credentials, { caFile, certFile, keyFile }: Connection): ChannelCredentials {
+function channelCredentials(
+  tls: Credentials,
+  { caFile, certFile, keyFile }: Connection,
+  host: string,
+): ChannelCredentials {
   if (tls === null) return credentials.createInsecure();
   const { ca, key, cert, rejectUnauthorized } = tls;
   try {
     return credentials.createSsl(ca, key, cert, {
       rejectUnauthorized,
-      ...(rejectUnauthorized ? {} : { checkServerIdentity: () => undefined }),
+      // The name that gRPC passes may be `NO_NAME`.
+      checkServerIdentity: (_name, found) => (rejectUnauthorized ? checkServerIdentity(host, found) : undefined),
     });
   } catch (error) {
     const files = [caFile, certFile, keyFile].filter((file) => file !== null).join(", ");

@@ -197,7 +197,7 @@ program.allowExcessArguments().action((_options, { args: [word] }: Command) => {
   );
 });
 
-// Deprecation warnings are for developers. gRPC's client causes one for each server address.
+// Deprecation warnings are for developers.
 process.noDeprecation = true;
 
 // gRPC can't cancel an attempt to connect, which would keep the process running for minutes if that machine is off.

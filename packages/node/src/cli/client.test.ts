@@ -1,0 +1,43 @@
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createSecureServer } from "node:http2";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { makeCa, makePair } from "../security/fixture.ts";
+import { MemberClient } from "./client.ts";
+
+/** Connects to a server with such a certificate. Returns the name that the server was told, or the client's error. */
+async function nameSentTo(host: string, wishes: Parameters<typeof makePair>[0], skipVerification = false) {
+  const ca = await makeCa();
+  const folder = mkdtempSync(join(tmpdir(), "quorate-client-"));
+  const caFile = join(folder, "ca.pem");
+  writeFileSync(caFile, ca.cert);
+  const server = createSecureServer(await makePair({ ...wishes, ca })).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  let name: unknown = null;
+  server.on("secureConnection", (socket) => (name = socket.on("error", () => {}).servername));
+  const endpoint = `https://${host}:${(server.address() as AddressInfo).port}`;
+  // A connection that is refused takes all of this time.
+  const dialMs = wishes?.onlyHost === undefined || skipVerification ? 300_000 : 1_000;
+  const files = { caFile, certFile: null, keyFile: null };
+  const client = new MemberClient(endpoint, { endpoints: [], ...files, skipVerification, dialMs, commandMs: dialMs });
+  onTestFinished(() => {
+    client.close();
+    server.close();
+    rmSync(folder, { recursive: true });
+  });
+  return await client.connect().then(() => name, String);
+}
+
+test("a host's name is sent in the handshake, and an IP address is not", async () => {
+  expect(await nameSentTo("localhost", {})).toBe("localhost");
+  expect(await nameSentTo("127.0.0.1", { hasOnlyAddress: true })).toBe("address.invalid");
+});
+
+test("the certificate has to be for the address, and not for the name that is sent in its place", async () => {
+  const wishes = { onlyHost: "address.invalid" };
+  expect(await nameSentTo("127.0.0.1", wishes)).toContain("can't be reached");
+  expect(await nameSentTo("127.0.0.1", wishes, true)).toBe("address.invalid");
+});
