@@ -270,20 +270,28 @@ program.allowExcessArguments().action(async (options: GateOptions, { args: [word
 });
 
 process.on("uncaughtException", (error) => process.exit(exitCodeOf(blameUncaught(error))));
-let earlyEnd = "has called process.exit";
 // Node emits this only if it has nothing left to do.
-process.once("beforeExit", () => (earlyEnd = "awaits a promise that never settles"));
+process.on("beforeExit", endWaiting);
 process.on("exit", rejectEarlySuccess);
 await program.parseAsync().catch((error: unknown) => {
   finish(exitCodeOf(error));
 });
-process.off("exit", rejectEarlySuccess);
+process.off("beforeExit", endWaiting).off("exit", rejectEarlySuccess);
+
+/** Node's own exit code would be 13, which a CI server would take for a violation. */
+function endWaiting(): void {
+  reportEarlyEnd("awaits a promise that never settles");
+  process.exit();
+}
 
 /** A CI server would take the exit code 0 for a proof. */
 function rejectEarlySuccess(code: number): void {
-  if (code !== EXIT.ok) return;
+  if (code === EXIT.ok) reportEarlyEnd("has called process.exit");
+}
+
+function reportEarlyEnd(cause: string): void {
   process.stderr.write(
-    `quorate-check: The spec's code ${earlyEnd}, so the command ends without a verdict. Remove that.\n`,
+    `quorate-check: The spec's code ${cause}, so the command ends without a verdict. Remove that.\n`,
   );
   finish(EXIT.evaluation);
 }
