@@ -13,8 +13,9 @@ const USED_MAX = 0.75;
  * user has set `--max-old-space-size`, that is the limit.
  */
 const YOUNG_BYTES_MAX = 192 * 2 ** 20;
-const OPTIONS = [...process.execArgv, process.env["NODE_OPTIONS"] ?? ""].join(" ");
-const megabytesSet = /--max[-_]old[-_]space[-_]size=(\d+)/.exec(OPTIONS)?.[1];
+const OPTIONS = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ");
+/** As for V8, the last one counts, and 0 means that none is set. */
+const MEGABYTES_SET = Number([...OPTIONS.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1] ?? 0);
 
 /** The share of the heap that has to be filled again before garbage is collected again, since that takes long. */
 const GROWTH = 0.02;
@@ -31,9 +32,7 @@ export function isHeapFull(): boolean {
 
 function usedShare(): number {
   const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  return (
-    used / (megabytesSet === undefined ? Math.max(limit - YOUNG_BYTES_MAX, limit / 2) : Number(megabytesSet) * 2 ** 20)
-  );
+  return used / (MEGABYTES_SET === 0 ? Math.max(limit - YOUNG_BYTES_MAX, limit / 2) : MEGABYTES_SET * 2 ** 20);
 }
 
 export function collectGarbage(): void {
