@@ -18,7 +18,8 @@ test("refuses a path with a file in it", () => {
   const file = join(root, "file");
   writeFileSync(file, "");
   expect(() => makeFolder(file)).toThrow("EEXIST");
-  expect(() => makeFolder(join(file, "below"))).toThrow("ENOTDIR");
+  // The code depends on Node's version.
+  expect(() => makeFolder(join(file, "below"))).toThrow(/^(ENOTDIR|EEXIST): .*file/);
 });
 
 test.runIf(process.platform === "linux")("ends where nothing can be made", () => {

@@ -44,7 +44,8 @@ function newSpaceOf(setup: string, ...flags: readonly string[]): number {
 }
 
 test("the space for new objects does not grow during a start", () => {
-  expect(newSpaceIn("tuneCollector();", "largest / first", [])).toBeLessThan(1.5);
+  // To grow is to double. Node 26 also adds single pages for a moment.
+  expect(newSpaceIn("tuneCollector();", "largest / first", [])).toBeLessThan(1.9);
 });
 
 test("the space for new objects stays small, with room for the requests of many clients", () => {

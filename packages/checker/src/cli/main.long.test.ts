@@ -76,17 +76,18 @@ test.concurrent.each<readonly [string, readonly string[], string]>([
   expect(stderr).toContain(message);
 });
 
-test.concurrent.each<readonly [string, string, string]>([
+test.concurrent.each<readonly [string, string, string | RegExp]>([
   ["once-1", "const a = ;", `once-1.ts:1:10: Unexpected ";"`],
   ["once-2", `import "./once-2.mjs";`, `once-2.mjs:2:10: Unexpected ";"`],
   ["once-3", `import "not-installed";`, "Cannot find package 'not-installed'"],
-  ["once-4", `import "./once-4.css"; import "./gone.ts";`, "Cannot find module"],
+  // Which fault is found first depends on Node's version.
+  ["once-4", `import "./once-4.css"; import "./gone.ts";`, /Cannot find module|Unknown file extension/],
 ])("the reason why %s can't be loaded stands on one line", async (name, content, reason) => {
   workplace.write(`${name}.ts`, content);
   workplace.write(`${name}.mjs`, "// A comment\nconst a = ;");
   workplace.write(`${name}.css`, "");
   const { stderr, code } = await workplace.check("run", `./${name}.ts`);
-  expect(stderr).toContain(reason);
+  expect(stderr).toMatch(reason);
   expect(stderr.trim().split("\n")).toHaveLength(1);
   expect(code).toBe(EXIT.load);
 });

@@ -33,7 +33,8 @@ test.runIf(process.platform === "linux")("a process with few addresses can open 
       await database.commit([{ type: "put", key: Buffer.from("key"), bytes: Buffer.from("value") }]);
       console.log(database.read(Buffer.from("key")).toString());
       await database.close();`;
-    const words = ["--import", "tsx", "--input-type=module", "--eval", script];
+    // Otherwise the WebAssembly in tsx reserves more addresses than are left.
+    const words = ["--disable-wasm-trap-handler", "--import", "tsx", "--input-type=module", "--eval", script];
     const cwd = fileURLToPath(new URL("..", import.meta.url));
     expect(execFileSync(process.execPath, words, { encoding: "utf8", cwd })).toBe("value\n");
   }),
