@@ -9,13 +9,17 @@ const counter = (head: string): string => `
   ${head}
   export default spec({ about, build: () => model({ n: value(0) }, { actions: (action) => ({ stay: action(() => ({})) }) }) });`;
 
+function start(specFile: string): Promise<Session> {
+  const files = { name: "mine", specFile, manifestFile: `${specFile}.json`, mutantsFile: `${specFile}.none` };
+  const limits = { statesMax: 10, millisecondsMax: Infinity };
+  return Session.start({ files, model: null, assignments: [], limits, command: "" });
+}
+
 test("an import is loaded once it exists, and again once its syntax error is gone", async () => {
   const workplace = new Workplace();
   workplace.write("mine.ts", counter(`const about = "first";`));
   const specFile = join(workplace.folder, "mine.ts");
-  const files = { name: "mine", specFile, manifestFile: `${specFile}.json`, mutantsFile: `${specFile}.none` };
-  const limits = { statesMax: 10, millisecondsMax: Infinity };
-  const session = await Session.start({ files, model: null, assignments: [], limits, command: "" });
+  const session = await start(specFile);
   onTestFinished(async () => {
     await session.close();
     workplace.remove();
@@ -31,14 +35,25 @@ test("an import is loaded once it exists, and again once its syntax error is gon
   await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "" });
 });
 
+test("a change while the spec is loaded for the first time is not missed", async () => {
+  const workplace = new Workplace();
+  const specFile = join(workplace.folder, "mine.ts");
+  const save = `writeFileSync(${JSON.stringify(specFile)}, ${JSON.stringify(counter(`const about = "second";`))});`;
+  workplace.write("mine.ts", counter(`import { writeFileSync } from "node:fs"; ${save} const about = "first";`));
+  const session = await start(specFile);
+  onTestFinished(async () => {
+    await session.close();
+    workplace.remove();
+  });
+  await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "" });
+});
+
 test("code that never ends to load keeps neither the next change from being loaded, nor the session from ending", async () => {
   const workplace = new Workplace();
   onTestFinished(() => workplace.remove());
   workplace.write("mine.ts", counter(`const about = "first";`));
   const specFile = join(workplace.folder, "mine.ts");
-  const files = { name: "mine", specFile, manifestFile: `${specFile}.json`, mutantsFile: `${specFile}.none` };
-  const limits = { statesMax: 10, millisecondsMax: Infinity };
-  const session = await Session.start({ files, model: null, assignments: [], limits, command: "" });
+  const session = await start(specFile);
   await expect.poll(() => session.status.search.isRunning).toBe(false);
   const hang = async (name: string): Promise<void> => {
     const sign = join(workplace.folder, name);

@@ -3,9 +3,8 @@
 import { relative } from "node:path";
 import type { Worker } from "node:worker_threads";
 import { errorText } from "@quorate/core/words";
-import { watch } from "chokidar";
-import type { FSWatcher } from "chokidar";
 import { moduleAt, startThread } from "../workers/thread.ts";
+import { FileWatcher } from "./file-watcher.ts";
 import type { Place, PlaceRequest, SearchView, Status } from "./messages.ts";
 import { NOT_SEARCHED } from "./search.ts";
 import type { SearchMessage } from "./search-thread.ts";
@@ -22,7 +21,7 @@ const MISSING_MS = 1_000;
 
 export class Session {
   readonly #work: Work;
-  readonly #watcher: FSWatcher = watch([], { ignoreInitial: true });
+  readonly #watcher: FileWatcher;
   readonly #listeners = new Set<(status: Status) => void>();
   #walker: Walker;
   #searcher: Worker | null = null;
@@ -34,20 +33,29 @@ export class Session {
   #outdated = new AbortController();
   #isClosed = false;
 
-  private constructor(work: Work, walker: Walker) {
+  private constructor(work: Work, walker: Walker, watcher: FileWatcher) {
     const { title, about } = walker;
     this.#work = work;
     this.#walker = walker;
+    this.#watcher = watcher;
     this.#status = { title, about, command: work.command, version: 1, changed: "", fault: "", search: NOT_SEARCHED };
   }
 
   /** @throws UserError if the spec can't be loaded or built */
   static async start(work: Work, signal?: AbortSignal): Promise<Session> {
-    const session = new Session(work, await Walker.start(work, signal));
-    session.#search();
-    session.#watcher.on("all", (_event, file) => session.#noteChange(file));
-    await session.#watchSources();
-    return session;
+    const watcher = new FileWatcher();
+    try {
+      // First, so that no change during the loading is missed.
+      await watchSources(watcher, work);
+      const session = new Session(work, await Walker.start(work, signal), watcher);
+      session.#search();
+      watcher.onChange = (file) => session.#noteChange(file);
+      if (watcher.changed !== null) session.#noteChange(watcher.changed);
+      return session;
+    } catch (error) {
+      await watcher.close();
+      throw error;
+    }
   }
 
   get status(): Status {
@@ -95,7 +103,7 @@ export class Session {
     if (this.#isClosed) return;
     clearTimeout(this.#missingTimer);
     // The new code may import other files. They are watched first, so that no change during the loading is missed.
-    const sources = await this.#watchSources();
+    const sources = await watchSources(this.#watcher, this.#work);
     try {
       const before = this.#walker;
       this.#walker = await Walker.start(this.#work, signal);
@@ -103,20 +111,12 @@ export class Session {
       const { title, about } = this.#walker;
       this.#update({ title, about, changed, fault: "", version: this.#status.version + 1, search: NOT_SEARCHED });
       this.#search();
-      if (!sources.isComplete) await this.#watchSources();
+      if (!sources.isComplete) await watchSources(this.#watcher, this.#work);
     } catch (error) {
       if (signal.aborted) return;
       this.#update({ changed, fault: errorText(error) });
       if (!sources.isComplete) this.#awaitMissing(sources);
     }
-  }
-
-  /** Watches the spec's files, without installed packages. */
-  async #watchSources(): Promise<Sources> {
-    const sources = await sourcesOf(this.#work.files);
-    // Adding files would open a closed watcher again.
-    if (!this.#isClosed) this.#watcher.add([...sources.files].filter((file) => !/node_modules[/\\]/.test(file)));
-    return sources;
   }
 
   /** Loads the code again as soon as its imports lead to a new file. */
@@ -156,4 +156,11 @@ export class Session {
       }
     });
   }
+}
+
+/** Watches the spec's files, without installed packages. */
+async function watchSources(watcher: FileWatcher, work: Work): Promise<Sources> {
+  const sources = await sourcesOf(work.files);
+  await watcher.add([...sources.files].filter((file) => !/node_modules[/\\]/.test(file)));
+  return sources;
 }
