@@ -278,7 +278,7 @@ await program.parseAsync().catch((error: unknown) => {
 });
 process.off("beforeExit", endWaiting).off("exit", rejectEarlySuccess);
 
-/** Node's own exit code would be 13, which a CI server would take for a violation. */
+/** Node 22 and later would exit with 13 and a warning about the command's own code. */
 function endWaiting(): void {
   reportEarlyEnd("awaits a promise that never settles");
   process.exit();
