@@ -25,6 +25,15 @@ function requireNode() {
   fail(`Quorate needs Node ${versions.join(", or ")}; this is Node ${process.versions.node}.`);
 }
 
+/** On Node 22.2 to 22.11 the commands run, but npm leaves out the binaries of vitest and the linters. */
+function requireNodeOfTools() {
+  const script = process.env.npm_lifecycle_event ?? "";
+  const [major, minor] = process.versions.node.split(".").map(Number);
+  if (major !== 22 || minor >= 12 || !/^(test|verify|lint|fix|unused)\b/.test(script)) return;
+  const own = process.versions.node;
+  fail(`npm run ${script} needs Node 22.12 or newer; this is Node ${own}. Update it, and delete node_modules.`);
+}
+
 /** What differs between the lock file and npm's own record of what it installed, or undefined when nothing does. */
 function missing() {
   if (!existsSync(`${root}node_modules/.package-lock.json`)) return "node_modules";
@@ -56,6 +65,7 @@ function install() {
 }
 
 requireNode();
+requireNodeOfTools();
 const reason = missing();
 if (reason !== undefined) {
   console.error(`Installing dependencies with npm ci, because ${reason} is missing or outdated ...`);

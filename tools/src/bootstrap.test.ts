@@ -130,3 +130,16 @@ test.each([`^${major}.0 || >=999.1`, `^${major - 2}.0 || >=${major - 1}.99`])("a
 
   expect(stderr).not.toContain("Quorate needs Node");
 });
+
+test.each([
+  ["22.11.0", "test:long", true],
+  ["22.11.0", "check", false],
+  ["22.12.0", "test", false],
+])("with Node %s, npm run %s is refused: %s", (version, script, isRefused) => {
+  const pretend = `Object.defineProperty(process.versions, "node", { value: "${version}" });
+    process.env.npm_lifecycle_event = "${script}";
+    await import("./bootstrap.mjs");`;
+  const { status, stderr } = bootstrap({ "tools/pretend.mjs": pretend }, "pretend");
+
+  expect([status, stderr.includes("needs Node 22.12 or newer")]).toEqual([isRefused ? 1 : 0, isRefused]);
+});
