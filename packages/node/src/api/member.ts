@@ -4,6 +4,7 @@ import type { Backend } from "../server/backend.ts";
 import { membersOf, revisionOf } from "../store/index.ts";
 import type { ClientCommand, OpResult, StoreResult } from "../store/types.ts";
 import { memoryShares } from "../memory.ts";
+import { PendingBytes } from "../server/pending-bytes.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { REQUEST_ERRORS, STORE_ERRORS, fail } from "./errors.ts";
 import { hexIdToInt64 } from "./int64.ts";
@@ -30,6 +31,8 @@ export type ApiLimits = {
   readonly maxSessionBytes?: number;
   /** The maximal size of answers that are put together at the same time, by default a share of the memory. */
   readonly answerBytes?: number;
+  /** The maximal size of all long requests that run, by default a share of the heap. */
+  readonly longRequestBytes?: number;
   /** How long a client may stop reading a snapshot or another long answer, by default `UNREAD_MS`. */
   readonly unreadMs?: number;
   /** Whether a member may still run an earlier version, which has other limits for sessions. */
@@ -55,6 +58,8 @@ export class ApiMember {
   readonly limits: ApiLimits;
   readonly answerRoom: AnswerRoom;
   readonly watcherRoom: WatcherRoom;
+  /** A request is in the heap for as long as it waits, as for a leader or a lock. */
+  readonly longRequests: PendingBytes;
   readonly #clusterId: Int64;
   readonly #memberId: Int64;
   readonly #stopListeners = new Set<() => void>();
@@ -69,6 +74,7 @@ export class ApiMember {
     this.limits = limits;
     this.answerRoom = new AnswerRoom(limits.answerBytes ?? memoryShares().answerBytes);
     this.watcherRoom = new WatcherRoom(limits.watcherBytes ?? memoryShares().watcherBytes);
+    this.longRequests = new PendingBytes(limits.longRequestBytes ?? memoryShares().pendingBytes);
     this.#clusterId = hexIdToInt64(backend.clusterId);
     this.#memberId = hexIdToInt64(backend.memberId);
   }

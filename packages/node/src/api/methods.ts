@@ -10,6 +10,9 @@ import type { Answer, CallContext, Method, ServerStream, StreamHandler, UnaryCon
 /** Smaller answers can wait for their clients in any number. */
 const LARGE_BYTES = 256 * 1024;
 
+/** Shorter requests can run in any number, so that long ones never keep them out. */
+const LONG_REQUEST_BYTES = 4 * 1024;
+
 export type NamedMethod = readonly [path: string, method: Method];
 
 /** The names in `proto/`. The default package is etcd's. */
@@ -42,7 +45,9 @@ export function unary<Request extends object, Response extends object>(
   const call = async (bytes: Uint8Array, context: UnaryContext): Promise<Answer> => {
     try {
       if (requiresLeader(context) && member.backend.leader === null) fail(MEMBER_FAULTS.noLeader);
-      const response = await handle(decode(bytes), bytes.length, context);
+      const response = await (bytes.length < LONG_REQUEST_BYTES
+        ? handle(decode(bytes), bytes.length, context)
+        : member.longRequests.during(bytes.length, () => handle(decode(bytes), bytes.length, context)));
       return limited(member, path, response instanceof Encoded ? response.answer : encode(response));
     } catch (error) {
       throw reported(member, path, error);
