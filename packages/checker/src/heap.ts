@@ -15,7 +15,7 @@ const USED_MAX = 0.75;
 const YOUNG_BYTES_MAX = 192 * 2 ** 20;
 const OPTIONS = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ");
 /** As for V8, the last one counts, and 0 means that none is set. */
-const MEGABYTES_SET = Number([...OPTIONS.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1] ?? 0);
+const MEGABYTES_SET = Number([...OPTIONS.matchAll(/--max[-_]old[-_]space[-_]size="?(\d+)/g)].at(-1)?.[1] ?? 0);
 
 /** The share of the heap that has to be filled again before garbage is collected again, since that takes long. */
 const GROWTH = 0.02;

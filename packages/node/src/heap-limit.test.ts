@@ -27,6 +27,7 @@ test("without flags the whole limit counts", () => {
 
 test("the last size counts, and the command line comes after the variable", () => {
   expect(sizeWith("--max-old-space-size=200 --max_old_space_size=100")).toBe(100);
+  expect(sizeWith('--max-old-space-size="100"')).toBe(100);
   expect(sizeWith("--max-old-space-size=100", "--max-old-space-size=200")).toBe(200);
 });
 

@@ -1,5 +1,5 @@
 /**
- * How much of Node's heap long-lived objects can use. V8 only tells a limit that includes the space for new objects. On a large
+ * How much of Node's heap a member can use. V8 only tells a limit that includes the space for new objects. On a large
  * machine that is 48 to 192 MiB, depending on Node's version, however small the user has made the rest.
  */
 
@@ -11,7 +11,15 @@ const MEBIBYTE = 1024 * 1024;
 /** V8 reserves the size of `--max-semi-space-size` so many times. */
 const SEMI_SPACES = 3;
 
-/** Without flags this is V8's whole limit, since the space for new objects is then a small share of it. */
+/** So much of the space for new objects counts as heap. Node 24 and later reserve more, which a member does not use. */
+const YOUNG_BYTES = 48 * MEBIBYTE;
+
+/** The size of the heap from which a member's limits follow. */
+export function usableHeapBytes(): number {
+  return Math.min(getHeapStatistics().heap_size_limit, oldSpaceBytes() + YOUNG_BYTES);
+}
+
+/** The limit for old objects. Without flags this is V8's whole limit, since the space for new objects is then a small share of it. */
 export function oldSpaceBytes(): number {
   const limit = getHeapStatistics().heap_size_limit;
   const percent = flagValue("max-old-space-size-percentage");
@@ -26,7 +34,10 @@ export function oldSpaceBytes(): number {
 
 /** The last value of one of Node's flags. As for V8, 0 means that it is not set. */
 function flagValue(name: string): number {
-  const words = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ").replaceAll("_", "-");
+  const words = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv]
+    .join(" ")
+    .replaceAll("_", "-")
+    .replaceAll('"', "");
   return Number([...words.matchAll(new RegExp(`--${name}[= ]([\\d.]+)`, "g"))].at(-1)?.[1] ?? 0);
 }
 

@@ -3,7 +3,7 @@
 import { PerformanceObserver } from "node:perf_hooks";
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { onFullCollection } from "./full-collections.ts";
-import { oldSpaceBytes } from "./heap-limit.ts";
+import { usableHeapBytes } from "./heap-limit.ts";
 import { setFlag } from "./v8-flags.ts";
 
 const MEBIBYTE = 1024 * 1024;
@@ -139,24 +139,19 @@ export type MemoryShares = {
 /** About what a member without data needs, with the space for new objects. */
 const BASIC_BYTES = 96 * MEBIBYTE;
 
-/** So much of the space for new objects counts as heap. Node 24 and later reserve more, which a member does not use. */
-const YOUNG_BYTES = 48 * MEBIBYTE;
-
-function usableHeapBytes(): number {
-  return Math.min(getHeapStatistics().heap_size_limit, oldSpaceBytes() + YOUNG_BYTES);
-}
-
 /** The default is this process's limit. */
 export function memoryShares(heapBytes: number = usableHeapBytes()): MemoryShares {
+  // Many writes fill several shares at once, so these are shares of what a member without data leaves free.
+  const free = Math.max(heapBytes / 2, heapBytes - BASIC_BYTES);
   return {
-    logBytes: Math.min(256 * MEBIBYTE, heapBytes / 8),
-    cacheBytes: Math.min(128 * MEBIBYTE, heapBytes / 8),
-    indexBytes: Math.max(heapBytes / 16, (heapBytes - BASIC_BYTES) / 8),
-    changedBytes: Math.min(128 * MEBIBYTE, heapBytes / 16),
+    logBytes: Math.min(256 * MEBIBYTE, free / 8),
+    cacheBytes: Math.min(128 * MEBIBYTE, free / 8),
+    indexBytes: free / 8,
+    changedBytes: Math.min(128 * MEBIBYTE, free / 16),
     answerBytes: heapBytes / 4,
     watcherBytes: heapBytes / 4,
     sessionBytes: heapBytes / 8,
     catchUpBytes: heapBytes / 8,
-    pendingBytes: Math.max(heapBytes / 16, (heapBytes - BASIC_BYTES) / 3),
+    pendingBytes: free / 3,
   };
 }

@@ -73,7 +73,7 @@ test.concurrent.each([
 
 test.concurrent("a heap that is full ends a run, and not the process", async () => {
   // Scripts often add a size to one that is set already.
-  const environment = { NODE_OPTIONS: "--max-old-space-size=4000 --max-old-space-size=60" };
+  const environment = { NODE_OPTIONS: '--max-old-space-size=4000 --max-old-space-size="60"' };
   const { stdout, code } = await workplace.checkIn(".", ["run", "growing.ts", "--json"], environment);
   expect(JSON.parse(stdout)).toMatchObject({ verdict: "incomplete", limit: "memory" });
   expect(code).toBe(EXIT.incomplete);
