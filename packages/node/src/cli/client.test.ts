@@ -39,5 +39,6 @@ test("a host's name is sent in the handshake, and an IP address is not", async (
 test("the certificate has to be for the address, and not for the name that is sent in its place", async () => {
   const wishes = { onlyHost: "address.invalid" };
   expect(await nameSentTo("127.0.0.1", wishes)).toContain("can't be reached");
+  // The handshake itself works.
   expect(await nameSentTo("127.0.0.1", wishes, true)).toBe("address.invalid");
 });

@@ -41,7 +41,7 @@ export type ConnectionOptions = {
 /** The time for a client to receive the reason before its connection is closed. */
 const FAREWELL_MS = 1_000;
 /**
- * After so many bytes of requests have begun with one piece, its rest waits for the next turn. A piece can have the ends of a
+ * After unary calls with so many bytes have begun with one piece, its rest waits for the next turn. A piece can have the ends of a
  * thousand long requests. Each is in the heap until its promise is settled, even if it is refused at once.
  */
 const BEGUN_BYTES_MAX = 4 * 1024 * 1024;
