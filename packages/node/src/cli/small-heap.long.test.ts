@@ -56,6 +56,9 @@ test("puts that arrive together with more data than the heap are carried out or 
   expect(ends.filter((end) => !/^ok$|too many requests|space exceeded|timed out/.test(end))).toEqual([]);
   const stored = await client.call("KV", "Range", { key: Buffer.from("0"), serializable: true });
   expect(stored).toHaveProperty("header");
+  // The refusals end with the load, and the room for long requests is free again.
+  const again = () => client.call("KV", "Put", { key: Buffer.from("again"), value: long }).then(() => "ok", String);
+  await expect.poll(again).toBe("ok");
 });
 
 test("a lease with more data than the heap ends", async () => {
