@@ -73,6 +73,8 @@ export interface RunResult extends Progress {
   readonly fieldOrders?: OrdersOfPart;
   /** Set if the second search was left out, since a property has read the messages. One of several searches may not notice that. */
   readonly readsMessages?: true;
+  /** The observers on which no verdict has depended so far. Only set after a full search of a cluster in one thread, unless it failed. */
+  readonly unreadHistories?: readonly string[];
   /** Why the disk took no more states, if that ended the run. */
   readonly notStored?: string;
   /** Sentences on files that failed after the search had ended. The verdict does not depend on them. */
@@ -112,17 +114,23 @@ export function isComplete({ limit, failure, properties }: RunResult): boolean {
   return limit === null && failure === null && !hasEnded;
 }
 
-/** The result of a search that has ended. @param runs the results of the properties of whole runs */
+/**
+ * The result of a search that has ended.
+ *
+ * @param runs the results of the properties of whole runs
+ * @param isBrief see `RunLimits`
+ */
 export function resultOf(
   system: System,
   explorer: Explorer,
   runs: readonly PropertyResult[],
   progress: Progress,
   reduction: Reduction | null,
+  isBrief = false,
 ): RunResult {
   const findings = reduction?.findings(explorer) ?? explorer;
   const { ending } = findings;
-  const properties = [...propertiesOf(system, findings, explorer.quiescent), ...runs];
+  const properties = [...propertiesOf(system, findings, explorer.quiescent, isBrief), ...runs];
   const distinct = explorer.distinct;
   const { full, queued } = explorer;
   return {
@@ -137,7 +145,7 @@ export function resultOf(
     failure: ending?.type === "failed" ? { error: ending.error, trace: traceOf(system, ending.path) } : null,
     collisionProbability: {
       optimistic: (distinct * Math.max(0, explorer.generated - distinct)) / 2 ** 64,
-      actual: 1 / explorer.smallestGap(),
+      actual: isBrief ? Number.NaN : 1 / explorer.smallestGap(),
     },
     memory: explorer.memory,
     passedOver: explorer.passedOver,
@@ -148,7 +156,7 @@ export function resultOf(
     quiescent: reduction?.report.isCounted === true ? full.quiescent : explorer.quiescent,
     timers: system.timers(),
     workers: 1,
-    ...(ending?.type === "limit" ? { variety: varietyOf(system.parts) } : {}),
+    ...(ending?.type === "limit" && !isBrief ? { variety: varietyOf(system.parts) } : {}),
     reduction: reduction?.report ?? null,
   };
 }
@@ -164,6 +172,7 @@ function propertiesOf(
   system: System,
   { ending, reached }: Findings,
   quiescentStates: number,
+  isBrief: boolean,
 ): readonly PropertyResult[] {
   const violated = ending?.type === "violated" ? ending : null;
   const trace = violated === null ? null : traceOf(system, violated.path);
@@ -184,8 +193,9 @@ function propertiesOf(
   });
   const sometimes = system.sometimes.map(({ name }): PropertyResult => {
     const path = reached.get(name);
-    if (path !== undefined) return { name, kind: "sometimes", verdict: "reached", trace: traceOf(system, path) };
-    return { name, kind: "sometimes", verdict: ending === null ? "unreached" : "unknown", trace: null };
+    if (path === undefined)
+      return { name, kind: "sometimes", verdict: ending === null ? "unreached" : "unknown", trace: null };
+    return { name, kind: "sometimes", verdict: "reached", trace: isBrief ? null : traceOf(system, path) };
   });
   const quiescent = system.quiescent.map(({ name }): PropertyResult => {
     const broken = violated?.kind === "quiescent" && violated.name === name;

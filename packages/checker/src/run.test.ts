@@ -10,7 +10,7 @@ import type { Model } from "./model/model.ts";
 import { run, SubjectError } from "./run.ts";
 import type { Progress } from "./run.ts";
 import { systemOf } from "./subject.ts";
-import { countingCluster } from "./testing/counting.ts";
+import { counting, countingCluster } from "./testing/counting.ts";
 
 const counter = (last: number, goal = 0): Model =>
   model(
@@ -227,4 +227,33 @@ test("a search with many levels does not start a timed turn for each, whatever i
     expect(distinct).toBe(4_001);
     expect(turns.mock.calls.length).toBeLessThan(400);
   }
+});
+
+test("a brief result has the same verdicts and counts, and nothing that only a long report shows", async () => {
+  const limits = { depthMax: 3 };
+  const [whole, brief] = [await run(counter(9, 1), limits), await run(counter(9, 1), { ...limits, isBrief: true })];
+  const { variety, ...rest } = whole;
+  expect([variety?.length, whole.properties[0]?.trace?.length]).toEqual([1, 2]);
+  expect(brief).toEqual({
+    ...rest,
+    seconds: brief.seconds,
+    calls: brief.calls,
+    properties: [{ name: "atGoal", kind: "sometimes", verdict: "reached", trace: null }],
+    collisionProbability: { ...whole.collisionProbability, actual: Number.NaN },
+  });
+});
+
+test("without checks of purity, a protocol and an observer are called half as often", async () => {
+  const callsWith = async (checksPurity: boolean) => {
+    const [step, observe] = [
+      vi.fn<typeof counting.step>((...given) => counting.step(...given)),
+      vi.fn((history: Plain) => history),
+    ];
+    const subject = countingCluster({ protocol: { ...counting, step }, observers: { idle: { initial: 0, observe } } });
+    const { distinct } = await run(subject, { checksPurity });
+    return { distinct, steps: step.mock.calls.length, events: observe.mock.calls.length };
+  };
+  const { distinct, steps, events } = await callsWith(false);
+  expect(Math.min(steps, events)).toBeGreaterThan(0);
+  expect(await callsWith(true)).toEqual({ distinct, steps: 2 * steps, events: 2 * events });
 });

@@ -21,6 +21,7 @@ import type { Model } from "./model/model.ts";
 import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
 import type { CheckpointPlace } from "./checkpoint/checkpoints.ts";
 import { Reduction } from "./reductions/reduction.ts";
+import { unreadIn } from "./reductions/unread-histories.ts";
 import { CALL_MILLISECONDS_MAX, latenessOf, runUntilStopped } from "./call-timeout.ts";
 import { resultOf } from "./run-result.ts";
 import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
@@ -58,6 +59,13 @@ export interface RunLimits extends Limits {
   readonly reduce?: boolean | "symmetry" | "all";
   /** Not a limit: whether to notice fields that functions read and no state has, by default true. It takes time. */
   readonly noticesMissingFields?: boolean;
+  /**
+   * Not a limit: whether to save the time for what only a long report shows. The result then has no `variety` and no traces of
+   * `sometimes` properties, and its `collisionProbability.actual` is NaN.
+   */
+  readonly isBrief?: boolean;
+  /** Not a limit: whether each call of a protocol or an observer is repeated to see that it is pure, by default true. */
+  readonly checksPurity?: boolean;
 }
 
 /** At most so many states are expanded between two checks of the clock, and for about so many milliseconds. */
@@ -84,7 +92,7 @@ export async function run(
   const started = performance.now();
   const begun: Call = { started, limits, onProgress, signal, share };
   const { prepared, stop } = await prepare(subject, begun);
-  const system = open(prepared, limits.seed, limits.noticesMissingFields);
+  const system = open(prepared, limits.seed, limits.noticesMissingFields, limits.checksPurity);
   if (stop !== null) return resultBeforeSearch(system, stop, started);
   const first = await search(subject, system, begun);
   const result = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
@@ -232,11 +240,14 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const fault = explorer.ending === null && shared?.isDivided !== true ? strayTimeout(system.timers()) : null;
   if (fault !== null) throw new SubjectError(fault, true);
   const runs = recorded === null ? [] : judgedRuns(system, recorded, explorer, end + GRACE_MILLISECONDS);
-  const found = resultOf(system, explorer, runs, progress(), reduction);
+  const found = resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
+  // What a function has read before it failed is not noted.
+  const knowsReads = isAlone && reduction === null && found.failure === null;
   const result: RunResult = {
     ...found,
     ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),
     ...(shared?.comparesOrders === true && system.fieldOrders ? { fieldOrders: ordersOf(system.fieldOrders) } : {}),
+    ...(knowsReads && system instanceof ClusterSystem ? { unreadHistories: unreadIn(system) } : {}),
     ...(checkpoints?.hadReadMessages === true ? { readsMessages: true } : {}),
     ...(checkpoints !== null && wasOnDisk ? { notSaved: "a search on the disk is not saved" } : {}),
     ...(found.limit === "disk" ? { notStored: disk?.failure ?? "" } : {}),
@@ -284,8 +295,13 @@ function slowPart(): string {
 }
 
 /** A state space in the engine's form. @throws SubjectError if it can't be set up */
-export function open(subject: Cluster | Model, seed?: number, noticesMissingFields?: boolean): System {
-  return settingUp(() => systemOf(subject, seed, noticesMissingFields));
+export function open(
+  subject: Cluster | Model,
+  seed?: number,
+  noticesMissingFields?: boolean,
+  checksPurity?: boolean,
+): System {
+  return settingUp(() => systemOf(subject, seed, noticesMissingFields, checksPurity));
 }
 
 /** The symmetry that a state space declares, or why there is none to use; null if it is not wanted. */

@@ -11,12 +11,14 @@ import { Hasher } from "./values/hash.ts";
  *
  * @param seed of the states' fingerprints; another seed gives unrelated ones
  * @param noticesMissingFields whether to notice fields that functions read and no state has
+ * @param checksPurity whether each call of a protocol or an observer is made twice
  */
-export function systemOf(subject: Cluster | Model, seed = 0, noticesMissingFields = true): System {
+export function systemOf(subject: Cluster | Model, seed = 0, noticesMissingFields = true, checksPurity = true): System {
+  const hasher = new Hasher(seed, noticesMissingFields);
   switch (subject.kind) {
     case "cluster":
-      return new ClusterSystem(subject, new Hasher(seed, noticesMissingFields), forgedMessages(subject));
+      return new ClusterSystem(subject, hasher, forgedMessages(subject), checksPurity);
     case "model":
-      return new ModelSystem(subject, new Hasher(seed, noticesMissingFields));
+      return new ModelSystem(subject, hasher);
   }
 }

@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { listSpecs } from "@quorate/checker/src/catalog/catalog.ts";
 import { EXIT, UserError } from "@quorate/checker/src/exit.ts";
 import { judge } from "@quorate/checker/src/expectation.ts";
-import { catchOf, modelJobs, mutantJobs } from "@quorate/checker/src/gate/jobs.ts";
+import { briefly, catchOf, modelJobs, mutantJobs } from "@quorate/checker/src/gate/jobs.ts";
 import type { Job } from "@quorate/checker/src/gate/jobs.ts";
 import { Pool } from "@quorate/checker/src/gate/pool.ts";
 import type { JobEnd } from "@quorate/checker/src/gate/pool.ts";
@@ -33,7 +33,7 @@ export async function benchGate(): Promise<boolean> {
 async function measureJobs(what: string, jobs: readonly Job[]): Promise<boolean> {
   const [started, before] = [performance.now(), cpuUsage()];
   let isRight = true;
-  await new Pool().doJobs(SILENT, jobs, new AbortController().signal, (job, end) => {
+  await new Pool().doJobs(SILENT, jobs.map(briefly), new AbortController().signal, (job, end) => {
     isRight &&= isExpected(job, end);
   });
   const seconds = (performance.now() - started) / 1000;

@@ -17,7 +17,7 @@ import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
-import { modelJobs, mutantJobs, workFor } from "../gate/jobs.ts";
+import { briefly, modelJobs, mutantJobs, workFor } from "../gate/jobs.ts";
 import type { Job, JobResult } from "../gate/jobs.ts";
 import { reportInterruption, reportMutant } from "./mutants-command.ts";
 import { Pool } from "../gate/pool.ts";
@@ -68,7 +68,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   const own = run.indices.flatMap((index) => jobs[index] ?? []);
   const codes: ExitCode[] = [];
   const signal = interruption();
-  await pool.doJobs(console, own, signal, (job, end) => {
+  await pool.doJobs(console, own.map(briefly), signal, (job, end) => {
     const verdict = reportJob(console, job, end, options.specs);
     run.end(run.indices[codes.push(verdict.exitCode) - 1] as number, verdict);
   });

@@ -11,7 +11,7 @@ import { count, openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
-import { catchOf, jobTitle, mutantJobs, workFor } from "../gate/jobs.ts";
+import { briefly, catchOf, jobTitle, mutantJobs, workFor } from "../gate/jobs.ts";
 import type { Job, JobResult, MutantChoice } from "../gate/jobs.ts";
 import { Pool } from "../gate/pool.ts";
 import { interruption } from "./interruption.ts";
@@ -46,7 +46,7 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
   const own = run.indices.map((index) => jobs[index] as Job);
   const codes: ExitCode[] = [];
   const signal = interruption();
-  await new Pool(own.length).doJobs(console, own, signal, (job, end) => {
+  await new Pool(own.length).doJobs(console, own.map(briefly), signal, (job, end) => {
     if (job.type !== "mutant") return;
     if (end instanceof UserError) console.report(`${console.colors.red("FAIL")}  ${end.message}`);
     const verdict =

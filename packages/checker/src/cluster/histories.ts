@@ -11,13 +11,15 @@ import type { ObserverSteps } from "../observers/observer-of.ts";
 import { keepCopyByParts } from "../values/copy.ts";
 import { isEqual } from "../values/equal.ts";
 import type { Hasher } from "../values/hash.ts";
-import { callTwice, internResult } from "../values/purity.ts";
+import { callOnce, callTwice, internResult } from "../values/purity.ts";
 import type { Cluster, NodeEvent } from "./cluster.ts";
 import type { Outcomes } from "./outcomes.ts";
 
 /** An observer, with the interned values of its history. */
 export interface ObserverSlot {
   readonly name: string;
+  /** Its name in errors. */
+  readonly reader: string;
   readonly table: Table<unknown>;
   observe(history: unknown, event: NodeEvent<Signature>): unknown;
   /** If `observerOf` has made it: its steps, with what the first one has found so far. */
@@ -33,6 +35,7 @@ export function observerSlots(
     const steps = stepsOf(observer);
     return {
       name,
+      reader: `observer ${name}`,
       table: new Table(`history ${name}`, hasher),
       observe: (history, event) => observer.observe(history as never, event),
       steps: steps === null ? null : { ...steps, found: new Table(`what observer ${name} finds`, hasher) },
@@ -152,11 +155,11 @@ export class Histories {
     const memory = this.#found[index] as IdMap;
     const known = memory.get(outcome);
     if (known !== ABSENT) return known;
-    const { name, steps } = this.#observers[index] as ObserverSlot;
+    const { reader, steps } = this.#observers[index] as ObserverSlot;
     const { found, read } = steps as NonNullable<ObserverSlot["steps"]>;
     const inputs: [NodeEvent<Signature>] = [this.#eventOf(outcome)];
-    const result = callTwice(`observer ${name}`, inputs, read, { orders: this.#outcomes.fieldOrders });
-    const id = internResult(`observer ${name}`, inputs, found, result);
+    const result = this.#call(reader, inputs, read);
+    const id = internResult(reader, inputs, found, result);
     memory.set(outcome, id);
     return id;
   }
@@ -164,19 +167,24 @@ export class Histories {
   /** An outcome's event as the input of an observer. The state in it is also the input of the node's next steps. */
   #eventOf(outcome: number): NodeEvent<Signature> {
     const event = this.#outcomes.events[outcome] as NodeEvent<Signature>;
-    keepCopyByParts(event);
+    if (this.#outcomes.checksPurity) keepCopyByParts(event);
     return event;
   }
 
   /** @param added an outcome, or what was found in one if the observer works in steps */
   #reallyObserve(observer: ObserverSlot, earlier: number, added: number): number {
-    const { name, table, steps } = observer;
+    const { reader, table, steps } = observer;
     const before = table.value(earlier);
     const inputs: [unknown, unknown] = [before, steps === null ? this.#eventOf(added) : steps.found.value(added)];
     const call = (history: unknown, what: unknown): unknown =>
       steps === null ? observer.observe(history, what as NodeEvent<Signature>) : steps.add(history, what);
-    const observed = callTwice(`observer ${name}`, inputs, call, { orders: this.#outcomes.fieldOrders });
-    return observed === before ? earlier : internResult(`observer ${name}`, inputs, table, observed);
+    const observed = this.#call(reader, inputs, call);
+    return observed === before ? earlier : internResult(reader, inputs, table, observed);
+  }
+
+  #call<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown): unknown {
+    const { checksPurity, fieldOrders: orders } = this.#outcomes;
+    return checksPurity ? callTwice(reader, inputs, call, { orders }) : callOnce(reader, inputs, call);
   }
 
   /** Stores new histories, and their part of the fingerprint. */

@@ -11,7 +11,7 @@ import { deepFreeze } from "../values/freeze.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { Hasher } from "../values/hash.ts";
 import { unknownNodeText } from "./unknown-node.ts";
-import { callTwice, internChecked, lastCall } from "../values/purity.ts";
+import { callOnce, callTwice, internChecked, lastCall } from "../values/purity.ts";
 import { networkOf } from "./cluster.ts";
 import type { Cluster, Envelope, Network, NodeEvent } from "./cluster.ts";
 import { checkEffect, checkMessage, checkStep } from "./effects.ts";
@@ -91,8 +91,11 @@ export class Outcomes {
   readonly #deaf: readonly string[];
   readonly #breaks: StepJudge;
   readonly fieldOrders: FieldOrders;
+  /** Whether each call of a protocol or an observer is made twice. */
+  readonly checksPurity: boolean;
 
-  constructor(options: Cluster["options"], hasher: Hasher, breaks: StepJudge) {
+  constructor(options: Cluster["options"], hasher: Hasher, breaks: StepJudge, checksPurity = true) {
+    this.checksPurity = checksPurity;
     this.happenings = new Table("happening", hasher);
     this.envelopes = new Table("message", hasher);
     this.#hasher = hasher;
@@ -239,6 +242,7 @@ export class Outcomes {
       }
       deepFreeze({ effects });
     };
+    if (!this.checksPurity) return callOnce(name, inputs, call, check);
     return callTwice(name, inputs, call, { check, orders: this.fieldOrders });
   }
 

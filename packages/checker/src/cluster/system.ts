@@ -52,6 +52,7 @@ import { NodeOptions } from "./options.ts";
 import type { Option } from "./options.ts";
 import { IMPOSSIBLE, IS_IDLE, NOTHING_HAPPENS, Outcomes, RECORD } from "./outcomes.ts";
 import { clusterPredicates } from "./predicates.ts";
+import type { StepJudge } from "./outcomes.ts";
 import { RefinedParts } from "./refined-parts.ts";
 import { Sides } from "./sides.ts";
 import { NONE, SuccessorWriter } from "./successors.ts";
@@ -120,13 +121,15 @@ export class ClusterSystem implements System, ClusterLayout {
   /**
    * @param hasher computes the states' fingerprints
    * @param forged the messages that may be forged
+   * @param checksPurity see `Outcomes`
    */
-  constructor(cluster: Cluster, hasher: Hasher, forged: readonly Envelope<Signature>[] = []) {
+  constructor(cluster: Cluster, hasher: Hasher, forged: readonly Envelope<Signature>[] = [], checksPurity = true) {
     const { options } = cluster;
     const network = networkOf(options);
     this.options = options;
     this.nodeNames = Object.keys(options.nodes);
-    this.outcomes = new Outcomes(options, hasher, (node, before, after) => nodeSteps.isBroken(node, before, after));
+    const breaks: StepJudge = (node, before, after) => nodeSteps.isBroken(node, before, after);
+    this.outcomes = new Outcomes(options, hasher, breaks, checksPurity);
     this.nodeViews = new NodeViews(this.nodeNames, this.outcomes);
     const nodeSteps = new NodeSteps(options.nodeSteps, this.nodeViews, hasher.fieldOrders, hasher.missingFields);
     this.nodeStep = nodeSteps.predicates(this.nodeNames.length, this.from, this.to);

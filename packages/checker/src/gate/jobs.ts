@@ -21,10 +21,18 @@ import { roomFor, runSpec } from "../run-spec.ts";
 import { isProved } from "./proved-models.ts";
 import type { ProvedModel } from "./proved-models.ts";
 import type { Work } from "./shard.ts";
+import { searchUnedited } from "./unedited.ts";
 
-export type Job =
-  | { readonly type: "model"; readonly files: SpecFiles; readonly setting: Setting; readonly reduce: boolean }
-  | { readonly type: "mutant"; readonly files: SpecFiles; readonly mutant: Mutant };
+export type Job = Pick<RunLimits, "isBrief"> &
+  (
+    | { readonly type: "model"; readonly files: SpecFiles; readonly setting: Setting; readonly reduce: boolean }
+    | { readonly type: "mutant"; readonly files: SpecFiles; readonly mutant: Mutant }
+  );
+
+/** The job with a result that is enough for a line of the gate, and for a counterexample. */
+export function briefly(job: Job): Job {
+  return { ...job, isBrief: true };
+}
 
 /** The gate models of a spec, reduced where the manifest has the counts for it; with `isFull`, none is. */
 export async function modelJobs(files: SpecFiles, isFull: boolean): Promise<readonly Job[]> {
@@ -143,9 +151,10 @@ export async function doJob(
   { linker, proved, edited }: Shared = NOTHING_SHARED,
 ): Promise<JobResult> {
   const original = await loadSpec(job.files);
+  const usual = { ...LIMITS, isBrief: job.isBrief ?? false };
   if (job.type === "model") {
     const { parameters, expect } = job.setting;
-    const limits = { ...LIMITS, ...roomFor(expect), reduce: job.reduce };
+    const limits = { ...usual, ...roomFor(expect), reduce: job.reduce };
     const result = await runSpec(jobTitle(job), original, parameters, limits, { onProgress, engines });
     return { parameters, result, breaksUnedited: false };
   }
@@ -153,7 +162,7 @@ export async function doJob(
   const { parameters } = setting(original, null, jobTitle(job), mutant.parameters);
   const whole = await loadMutantSpec(job.files, mutant, linker, edited);
   const spec = withOnly(whole, mutant.property);
-  const found = await runSpec(jobTitle(job), spec, parameters, LIMITS, { onProgress, engines });
+  const found = await runSpec(jobTitle(job), spec, parameters, usual, { onProgress, engines });
   const result = resultOfOnly(found, mutant.property);
   const isChecked = mutant.property === TOTALITY || result.properties.some(({ name }) => name === mutant.property);
   if (!isChecked && result.failure === null) {
@@ -166,26 +175,13 @@ export async function doJob(
   }
   // If a property of states or steps breaks, a search of the same depth is enough to compare. Only a whole search shows that a
   // state is never reached, or judges runs.
-  const limits = caught.isUnreached || caught.isOfRuns ? LIMITS : { ...LIMITS, depthMax: result.depth };
-  const breaksUnedited = await breaks(job, withOnly(original, mutant.property), parameters, limits, engines);
-  return { parameters, result, breaksUnedited };
-}
-
-/** Whether the unedited spec breaks within the limits. A spec that rejects the mutant's parameters does not. */
-async function breaks(
-  job: Extract<Job, { type: "mutant" }>,
-  spec: Spec,
-  parameters: ParameterValues,
-  limits: RunLimits,
-  engines: Engines | undefined,
-): Promise<boolean> {
-  try {
-    const result = await runSpec(jobTitle(job), spec, parameters, limits, { engines });
-    return catchOf(job.mutant, result) !== null;
-  } catch (error) {
-    if (error instanceof UserError && error.exitCode === EXIT.load) return false;
-    throw error;
-  }
+  const depth = caught.isUnreached || caught.isOfRuns ? {} : { depthMax: result.depth };
+  // A function that is not pure would only count for a mutant that is caught by such a failure.
+  const limits = { ...LIMITS, ...depth, isBrief: true, checksPurity: mutant.property === TOTALITY };
+  const unedited = await searchUnedited(withOnly(original, mutant.property), result, (variant) =>
+    runSpec(jobTitle(job), variant, parameters, limits, { engines }),
+  );
+  return { parameters, result, breaksUnedited: unedited !== null && catchOf(mutant, unedited) !== null };
 }
 
 /** The spec with one property only: a mutant must be caught by its own property. */

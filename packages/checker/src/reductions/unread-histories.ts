@@ -3,10 +3,20 @@
  * verdict, and only multiplies states: for instance, a list of the nodes that have crashed.
  */
 
+import { liarsOf } from "../cluster/cluster.ts";
 import type { ObserverSlot } from "../cluster/histories.ts";
 import type { ClusterSystem } from "../cluster/system.ts";
 import { partOf } from "../engine/reads.ts";
 import { partsRead } from "./lasting-properties.ts";
+
+/** The names of the observers on which no verdict of a search has depended so far. */
+export function unreadIn(system: ClusterSystem): readonly string[] {
+  const { observers, historyAt, sometimes, quiescent, runs, options } = system;
+  // These tell a step that changes only a history from one that changes nothing. And histories decide which messages can be forged.
+  if (quiescent.length + runs.length > 0 || liarsOf(options).length > 0) return [];
+  const read = sometimes.reduce((all, { parts }) => all | parts, partsRead(system));
+  return observers.flatMap(({ name }, index) => ((read & partOf(historyAt + index)) === 0 ? [name] : []));
+}
 
 export class UnreadHistories {
   readonly #system: ClusterSystem;

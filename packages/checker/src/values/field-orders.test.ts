@@ -175,3 +175,15 @@ test("a dependence on an order that never varies is harmless, in several searche
   await run(subject, { checkpoint, depthMax: 5 });
   expect((await run(subject, { checkpoint })).verdict).toBe("holds");
 });
+
+test("an input gets copies once its kind of record is found in another order, though it got none before", () => {
+  const orders = new FieldOrders();
+  const inputs = [
+    { a: 1, b: 1 },
+    { a: 2, b: 2 },
+  ];
+  orders.noteVariety([{ x: 1, y: 1 }]);
+  expect(orders.unevenCopiesOf(inputs)).toHaveLength(0);
+  orders.noteVariety([{ a: 1, b: 1 }]);
+  expect(orders.unevenCopiesOf(inputs)).toHaveLength(2);
+});

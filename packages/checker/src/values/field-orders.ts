@@ -27,6 +27,8 @@ export class FieldOrders {
   readonly #varying = new Set<string>();
   /** The names of their fields, which are faster to look up. */
   readonly #names = new Set<string>();
+  /** By input of a call: `suspectsIn` for these names. A state is the input of many calls, and an event of each observer's. */
+  #suspects = new WeakMap<object, number>();
   /** The tables of the state space. Each adds itself. */
   readonly tables: Interned[] = [];
 
@@ -42,10 +44,12 @@ export class FieldOrders {
    */
   noteVariety(records: readonly object[] = []): void {
     this.#vary = true;
+    const names = this.#names.size;
     for (const fields of records.map(Object.keys)) {
       this.#varying.add(kindOf(fields));
       for (const field of fields) this.#names.add(field);
     }
+    if (this.#names.size > names) this.#suspects = new WeakMap();
     if (this.#dependent !== null) throw this.#dependent;
   }
 
@@ -60,9 +64,11 @@ export class FieldOrders {
    * a function that compares two of them by `JSON.stringify` gives the same result as before. In the first copy all have sorted
    * fields. Each further one reverses some of them, by one bit of the records' numbers. So any two of a kind have the same order in
    * one copy, and different orders in another.
+   *
+   * @param value the inputs of a call, which are frozen
    */
   unevenCopiesOf<T>(value: T): readonly T[] {
-    if (this.#varying.size === 0 || suspectsIn(value, this.#names) < 2) return [];
+    if (this.#varying.size === 0 || this.#suspectsAmong(value) < 2) return [];
     const copies: T[] = [];
     const counts = new Map<string, number>();
     let most = 0;
@@ -81,6 +87,18 @@ export class FieldOrders {
       bit = Math.max(1, bit * 2);
     } while (bit <= most);
     return copies;
+  }
+
+  #suspectsAmong(inputs: unknown): number {
+    if (!Array.isArray(inputs)) return suspectsIn(inputs, this.#names);
+    let suspects = 0;
+    for (const input of inputs as readonly unknown[]) {
+      if (typeof input !== "object" || input === null) continue;
+      let own = this.#suspects.get(input);
+      if (own === undefined) this.#suspects.set(input, (own = suspectsIn(input, this.#names)));
+      suspects += own;
+    }
+    return suspects;
   }
 
   save(): OrdersSeen {

@@ -94,14 +94,8 @@ export function callTwice<I extends readonly unknown[], T>(
   call: (...inputs: I) => T,
   { check, orders }: { readonly check?: (result: T) => void; readonly orders?: FieldOrders } = {},
 ): T {
-  noteCall(functionName);
   const copies = inputs.map(keptCopyOf) as readonly unknown[] as I;
-  const first = attempt(functionName, inputs, () => {
-    const result = givenAtOnce(call(...inputs));
-    check?.(result);
-    // Byte arrays can't be frozen. If the function reuses one, it would change the stored value.
-    return hasMetBytes() ? withOwnBytes(result) : result;
-  });
+  const first = callOnce(functionName, inputs, call, check);
   if (hasMetBytes() && inputs.some(holdsBytes) && !isEqual(inputs, copies)) {
     throw new ImpureError(functionName, "it changes a byte string of its input", show(copies));
   }
@@ -119,6 +113,22 @@ export function callTwice<I extends readonly unknown[], T>(
   if (why !== ON_ORDER || orders === undefined) throw error;
   orders.noteDependence(error);
   return first;
+}
+
+/** The first call of `callTwice`. Alone, it trusts the function to be pure. */
+export function callOnce<I extends readonly unknown[], T>(
+  functionName: string,
+  inputs: I,
+  call: (...inputs: I) => T,
+  check?: (result: T) => void,
+): T {
+  noteCall(functionName);
+  return attempt(functionName, inputs, () => {
+    const result = givenAtOnce(call(...inputs));
+    check?.(result);
+    // Byte arrays can't be frozen. If the function reuses one, it would change the stored value.
+    return hasMetBytes() ? withOwnBytes(result) : result;
+  });
 }
 
 /** Further calls, if the input has records that the function could compare by their orders: see `FieldOrders.unevenCopiesOf`. */
