@@ -49,9 +49,9 @@ async function limitBeforeSearch({ started, limits, signal, share }: Bounds): Pr
 }
 
 /** The result of a run that a limit has ended before its first state. */
-export function resultBeforeSearch(system: System, limit: LimitName, started: number): RunResult {
+export function resultBeforeSearch(system: System, limit: LimitName, started: number, isBrief = false): RunResult {
   const explorer = new Explorer(system);
   explorer.stop(limit);
   const progress = { generated: 0, distinct: 0, queued: 0, depth: 0, seconds: (performance.now() - started) / 1000 };
-  return resultOf(system, explorer, unknownRuns(system), progress, null);
+  return resultOf(system, explorer, unknownRuns(system), progress, null, isBrief);
 }

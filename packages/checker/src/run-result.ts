@@ -73,7 +73,10 @@ export interface RunResult extends Progress {
   readonly fieldOrders?: OrdersOfPart;
   /** Set if the second search was left out, since a property has read the messages. One of several searches may not notice that. */
   readonly readsMessages?: true;
-  /** The observers on which no verdict has depended so far. Only set after a full search of a cluster in one thread, unless it failed. */
+  /**
+   * The observers on which only the number of states has depended. Only in a brief result for a cluster, and not after a failure, nor
+   * with reductions, workers, a checkpoint or a disk.
+   */
   readonly unreadHistories?: readonly string[];
   /** Why the disk took no more states, if that ended the run. */
   readonly notStored?: string;

@@ -257,3 +257,19 @@ test("without checks of purity, a protocol and an observer are called half as of
   expect(Math.min(steps, events)).toBeGreaterThan(0);
   expect(await callsWith(true)).toEqual({ distinct, steps: 2 * steps, events: 2 * events });
 });
+
+test("without checks of purity, a step's result is still checked", async () => {
+  const step = (): never => ({ state: { durable: null, volatile: null }, effects: [{ type: "sned" }] }) as never;
+  const { failure } = await run(countingCluster({ protocol: { ...counting, step } }), { checksPurity: false });
+  expect(failure?.error.message).toMatch(/^counting\.step of node left .*sned/);
+});
+
+test("a search with a checkpoint always checks purity", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  let calls = 0;
+  const subject = countingCluster({ observers: { calls: { initial: 0, observe: () => calls++ } } });
+  const checkpoint = { file: join(folder, "search"), identity: {} };
+  expect((await run(subject, { checksPurity: false })).verdict).toBe("holds");
+  expect((await run(subject, { checksPurity: false, checkpoint })).verdict).toBe("failed");
+});

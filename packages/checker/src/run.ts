@@ -60,11 +60,14 @@ export interface RunLimits extends Limits {
   /** Not a limit: whether to notice fields that functions read and no state has, by default true. It takes time. */
   readonly noticesMissingFields?: boolean;
   /**
-   * Not a limit: whether to save the time for what only a long report shows. The result then has no `variety` and no traces of
+   * Not a limit: whether to leave out the parts of the result that only a long report shows. It then has no `variety` and no traces of
    * `sometimes` properties, and its `collisionProbability.actual` is NaN.
    */
   readonly isBrief?: boolean;
-  /** Not a limit: whether each call of a protocol or an observer is repeated to see that it is pure, by default true. */
+  /**
+   * Not a limit: whether each call of a protocol or an observer has to be made twice, to see that it is pure. By default true, and
+   * always with a checkpoint, since a later run would trust what this one has saved.
+   */
   readonly checksPurity?: boolean;
 }
 
@@ -92,8 +95,9 @@ export async function run(
   const started = performance.now();
   const begun: Call = { started, limits, onProgress, signal, share };
   const { prepared, stop } = await prepare(subject, begun);
-  const system = open(prepared, limits.seed, limits.noticesMissingFields, limits.checksPurity);
-  if (stop !== null) return resultBeforeSearch(system, stop, started);
+  const checksPurity = limits.checksPurity !== false || limits.checkpoint !== undefined;
+  const system = open(prepared, limits.seed, limits.noticesMissingFields, checksPurity);
+  if (stop !== null) return resultBeforeSearch(system, stop, started, limits.isBrief);
   const first = await search(subject, system, begun);
   const result = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
     const now = performance.now();
@@ -242,12 +246,12 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const runs = recorded === null ? [] : judgedRuns(system, recorded, explorer, end + GRACE_MILLISECONDS);
   const found = resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
   // What a function has read before it failed is not noted.
-  const knowsReads = isAlone && reduction === null && found.failure === null;
+  const tellsReads = limits.isBrief === true && isAlone && reduction === null && found.failure === null;
   const result: RunResult = {
     ...found,
     ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),
     ...(shared?.comparesOrders === true && system.fieldOrders ? { fieldOrders: ordersOf(system.fieldOrders) } : {}),
-    ...(knowsReads && system instanceof ClusterSystem ? { unreadHistories: unreadIn(system) } : {}),
+    ...(tellsReads && system instanceof ClusterSystem ? { unreadHistories: unreadIn(system) } : {}),
     ...(checkpoints?.hadReadMessages === true ? { readsMessages: true } : {}),
     ...(checkpoints !== null && wasOnDisk ? { notSaved: "a search on the disk is not saved" } : {}),
     ...(found.limit === "disk" ? { notStored: disk?.failure ?? "" } : {}),

@@ -18,8 +18,6 @@ import type { Outcomes } from "./outcomes.ts";
 /** An observer, with the interned values of its history. */
 export interface ObserverSlot {
   readonly name: string;
-  /** Its name in errors. */
-  readonly reader: string;
   readonly table: Table<unknown>;
   observe(history: unknown, event: NodeEvent<Signature>): unknown;
   /** If `observerOf` has made it: its steps, with what the first one has found so far. */
@@ -35,7 +33,6 @@ export function observerSlots(
     const steps = stepsOf(observer);
     return {
       name,
-      reader: `observer ${name}`,
       table: new Table(`history ${name}`, hasher),
       observe: (history, event) => observer.observe(history as never, event),
       steps: steps === null ? null : { ...steps, found: new Table(`what observer ${name} finds`, hasher) },
@@ -155,7 +152,8 @@ export class Histories {
     const memory = this.#found[index] as IdMap;
     const known = memory.get(outcome);
     if (known !== ABSENT) return known;
-    const { reader, steps } = this.#observers[index] as ObserverSlot;
+    const { name, steps } = this.#observers[index] as ObserverSlot;
+    const reader = `observer ${name}`;
     const { found, read } = steps as NonNullable<ObserverSlot["steps"]>;
     const inputs: [NodeEvent<Signature>] = [this.#eventOf(outcome)];
     const result = this.#call(reader, inputs, read);
@@ -173,7 +171,8 @@ export class Histories {
 
   /** @param added an outcome, or what was found in one if the observer works in steps */
   #reallyObserve(observer: ObserverSlot, earlier: number, added: number): number {
-    const { reader, table, steps } = observer;
+    const { name, table, steps } = observer;
+    const reader = `observer ${name}`;
     const before = table.value(earlier);
     const inputs: [unknown, unknown] = [before, steps === null ? this.#eventOf(added) : steps.found.value(added)];
     const call = (history: unknown, what: unknown): unknown =>

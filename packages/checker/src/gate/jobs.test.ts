@@ -4,10 +4,11 @@ import { expect, test } from "vitest";
 import type { SpecFiles } from "../catalog/catalog.ts";
 import { model, value } from "../model/model.ts";
 import type { Mutant } from "../mutants/mutant.ts";
-import { run } from "../run.ts";
+import { run, SubjectError } from "../run.ts";
+import type { RunResult } from "../run.ts";
 import { spec } from "../spec.ts";
 import type { ParameterValues } from "../spec.ts";
-import { catchOf, countsOf, doJob, withOnly } from "./jobs.ts";
+import { briefly, catchOf, countsOf, doJob, withOnly } from "./jobs.ts";
 
 const folder = join(dirname(fileURLToPath(import.meta.url)), "../cli/fixtures");
 
@@ -50,6 +51,36 @@ test("a mutant is valid if its property holds without the edit", async () => {
 
 test("a mutant is not valid if its property breaks without the edit too", async () => {
   expect(await breaksUnedited({ max: 3, small: 2 })).toBe(true);
+});
+
+/** The searches of a mutant's job. `first` is added to the result of the mutant's own one. */
+async function searchesOf(mutant: Partial<Mutant>, first: Partial<RunResult> = {}): Promise<readonly string[]> {
+  const searches: string[] = [];
+  const noting: typeof run = async (subject, limits) => {
+    const { isBrief, checksPurity, depthMax } = limits ?? {};
+    expect(isBrief).toBe(true);
+    searches.push(`${checksPurity === false ? "quick" : "usual"}${depthMax === undefined ? "" : ` to ${depthMax}`}`);
+    return { ...(await run(subject, limits)), ...(searches.length === 1 ? first : {}) };
+  };
+  const engine = { run: noting, SubjectError };
+  const job = briefly({ type: "mutant", files, mutant: { ...TOO_FAR, ...mutant } });
+  await doJob(job, () => {}, { cluster: engine, model: engine });
+  return searches;
+}
+
+test("the spec is searched quickly without the edit, and as usual if that finds anything", async () => {
+  const parameters = { max: 3, small: 4 };
+  expect(await searchesOf({ parameters })).toEqual(["usual", "quick to 4"]);
+  expect(await searchesOf({ parameters: { small: 2 } })).toEqual(["usual", "quick to 2", "usual to 2"]);
+  // The quick search does not report this observer as unread.
+  expect(await searchesOf({ parameters }, { unreadHistories: ["x"] })).toEqual(["usual", "quick to 4", "usual to 4"]);
+});
+
+test("a search without a limit on depth, or for a step that throws, is never a quick one", async () => {
+  const stuck = { replace: "counter < 0 ?", property: "atGoal", parameters: { goal: 1 } };
+  expect(await searchesOf(stuck)).toEqual(["usual", "usual"]);
+  const throwing = { replace: "(null as any).x ?", property: "totality" };
+  expect(await searchesOf(throwing)).toEqual(["usual", "usual to 1"]);
 });
 
 test("a search for deadlocks alone accepts the ends that a quiescent property describes", async () => {

@@ -21,7 +21,8 @@ import { roomFor, runSpec } from "../run-spec.ts";
 import { isProved } from "./proved-models.ts";
 import type { ProvedModel } from "./proved-models.ts";
 import type { Work } from "./shard.ts";
-import { searchUnedited } from "./unedited.ts";
+import { isQuicklyCleared, searchUnedited } from "./unedited.ts";
+import type { Search } from "./unedited.ts";
 
 export type Job = Pick<RunLimits, "isBrief"> &
   (
@@ -173,15 +174,19 @@ export async function doJob(
   if (caught === null || isProved(proved, parameters, mutant.property)) {
     return { parameters, result, breaksUnedited: false };
   }
+  const unedited = withOnly(original, mutant.property);
+  const search: Search = (variant, limits) =>
+    runSpec(jobTitle(job), variant, parameters, { ...LIMITS, isBrief: true, ...limits }, { engines });
   // If a property of states or steps breaks, a search of the same depth is enough to compare. Only a whole search shows that a
   // state is never reached, or judges runs.
-  const depth = caught.isUnreached || caught.isOfRuns ? {} : { depthMax: result.depth };
-  // A function that is not pure would only count for a mutant that is caught by such a failure.
-  const limits = { ...LIMITS, ...depth, isBrief: true, checksPurity: mutant.property === TOTALITY };
-  const unedited = await searchUnedited(withOnly(original, mutant.property), result, (variant) =>
-    runSpec(jobTitle(job), variant, parameters, limits, { engines }),
-  );
-  return { parameters, result, breaksUnedited: unedited !== null && catchOf(mutant, unedited) !== null };
+  const isWhole = caught.isUnreached || caught.isOfRuns;
+  // The quick search would miss that a paused observer throws.
+  const mayBeQuick = !isWhole && mutant.property !== TOTALITY;
+  if (mayBeQuick && (await isQuicklyCleared(unedited, result.depth, result.unreadHistories ?? [], search))) {
+    return { parameters, result, breaksUnedited: false };
+  }
+  const again = await searchUnedited(unedited, isWhole ? {} : { depthMax: result.depth }, search);
+  return { parameters, result, breaksUnedited: again !== null && catchOf(mutant, again) !== null };
 }
 
 /** The spec with one property only: a mutant must be caught by its own property. */

@@ -1,13 +1,13 @@
 import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
 import type { ClusterOptions } from "../cluster/cluster.ts";
 import { runSpec } from "../run-spec.ts";
-import type { RunResult } from "../run.ts";
 import { spec } from "../spec.ts";
 import type { Spec } from "../spec.ts";
-import { searchUnedited } from "./unedited.ts";
+import { isQuicklyCleared, searchUnedited } from "./unedited.ts";
+import type { Search } from "./unedited.ts";
 
 type Counter = Signature & { readonly durable: { readonly n: number }; readonly volatile: null };
 type Histories = { readonly order: readonly string[]; readonly crashes: number };
@@ -41,58 +41,49 @@ const counters = (options: Options): Spec =>
       }),
   });
 
-const search = (subject: Spec): Promise<RunResult> => runSpec("counters", subject, {}, {});
-
-/** The verdict and the number of states of each search, after a mutant's search has not read `order`. */
-async function searchesOf(options: Options): Promise<readonly string[]> {
-  const results: RunResult[] = [];
-  const last = await searchUnedited(counters(options), { unreadHistories: ["order"] }, async (variant) => {
-    results.push(await search(variant));
-    return results.at(-1) as RunResult;
-  });
-  expect(last).toBe(results.at(-1));
-  return results.map(({ verdict, distinct }) => `${verdict} ${distinct}`);
-}
+const search: Search = (subject, limits) => runSpec("counters", subject, {}, { isBrief: true, ...limits });
+const isCleared = (options: Options, paused = ["order"]) => isQuicklyCleared(counters(options), 9, paused, search);
+const unreadWith = async (options: Options) => (await search(counters(options), {})).unreadHistories;
 
 test("a history that the property does not read multiplies no states", async () => {
-  const always = { noCrash: ({ history }: { readonly history: Histories }) => history.crashes === 0 };
-  expect(await search(counters({ always }))).toMatchObject({ distinct: 19, unreadHistories: ["order"] });
-  expect(await searchesOf({ always })).toEqual(["holds 9"]);
+  const subject = counters({ always: { noCrash: ({ history }) => history.crashes === 0 } });
+  expect(await search(subject, {})).toMatchObject({ distinct: 19, unreadHistories: ["order"] });
+  const spy = vi.fn(search);
+  expect(await isQuicklyCleared(subject, 9, ["order"], spy)).toBe(true);
+  expect(await spy.mock.results[0]?.value).toMatchObject({ verdict: "holds", distinct: 9 });
 });
 
 test.each<[string, Options]>([
   ["always", { always: { p: (s) => s.node("bob").disk.n < 2 || s.history.order.length < 4 } }],
   ["step", { step: { p: (_, s) => s.node("bob").disk.n < 2 || s.history.order.length < 4 } }],
-  [
-    "a property that throws",
-    { always: { p: (s) => s.node("bob").disk.n < 2 || (s.history.order[1] as string).length > 3 } },
-  ],
-])("the search is repeated with all observers if %s reads a paused one", async (_, options) => {
-  const [paused, whole] = await searchesOf(options);
-  expect(paused).not.toMatch(/^violated/);
-  expect(whole).toMatch(/^violated/);
+  ["sometimes", { sometimes: { p: ({ history }) => history.order.length === 0 } }],
+  ["a property that throws", { always: { p: (s) => (s.history.order[1] as string).length > 3 } }],
+])("nothing is cleared if %s reads one of the paused histories", async (_, options) => {
+  expect(await isCleared(options, ["crashes", "order"])).toBe(false);
 });
 
 test.each<[string, Options]>([
-  ["sometimes", { sometimes: { p: ({ history }) => history.order.length === 4 } }],
-  ["the constraint", { constraint: ({ history }) => history.order.length < 5 }],
-])("a history that %s reads is not unread", async (_, options) => {
-  expect((await search(counters(options))).unreadHistories).toEqual(["crashes"]);
-  expect(await searchesOf(options)).toEqual([expect.any(String), "holds 19"]);
+  ["a violation", { always: { p: (s) => s.node("bob").disk.n < 2 } }],
+  ["a property that is never reached", { sometimes: { p: () => false } }],
+  ["a failure", { always: { p: (s) => s.node("eve").up } }],
+  ["a misspelt timer", { timeouts: { beet: 1 } }],
+])("nothing is cleared after %s", async (_, options) => {
+  expect([await isCleared(options), await isCleared(options, [])]).toEqual([false, false]);
 });
 
 test.each<[string, Options]>([
   ["a quiescent property", { quiescent: { p: () => true } }],
   ["a property of runs", { alwaysPossible: { p: () => true } }],
   ["a byzantine node", { faults: { byzantine: ["bob"] } }],
+  ["a constraint", { constraint: () => true }],
 ])("with %s, every history counts", async (_, options) => {
-  expect((await search(counters(options))).unreadHistories).toEqual([]);
+  expect(await unreadWith(options)).toEqual([]);
 });
 
-test("the search is repeated with all observers if it ends with an error without them", async () => {
-  // Only a search that reaches its end finds out that this name is misspelt.
-  const options: Options = { timeouts: { beet: 1 }, always: { p: ({ history }) => history.order.length < 2 } };
-  expect(await searchesOf(options)).toEqual(["violated 4"]);
+test("only a brief result of a full search tells the unread histories", async () => {
+  const results = [{}, { isBrief: false }, { reduce: true }].map((limits) => search(counters({}), limits));
+  const unread = (await Promise.all(results)).map(({ unreadHistories }) => unreadHistories);
+  expect(unread).toEqual([["order", "crashes"], undefined, undefined]);
 });
 
 test("a spec that rejects the mutant's parameters has no result", async () => {
@@ -102,5 +93,6 @@ test("a spec that rejects the mutant's parameters has no result", async () => {
       throw new RangeError("too few nodes");
     },
   });
-  expect(await searchUnedited(rejecting, { unreadHistories: ["order"] }, search)).toBeNull();
+  expect(await isQuicklyCleared(rejecting, 9, [], search)).toBe(false);
+  expect(await searchUnedited(rejecting, {}, search)).toBeNull();
 });

@@ -1,36 +1,43 @@
-/** A mutant shows nothing if its property breaks as soon without the edit. So the spec is searched again, as it is. */
+/**
+ * A mutant shows nothing if its property also breaks without the edit, within as many steps. So the spec is searched again, as it is.
+ * That nearly always finds nothing, which a quicker search can show too.
+ */
 
 import { EXIT, UserError } from "../exit.ts";
-import type { RunResult } from "../run.ts";
+import type { RunLimits, RunResult } from "../run.ts";
 import type { Spec } from "../spec.ts";
 
-/**
- * Searches a spec without a mutant's edit. Observers that the property has not read in the mutant's search see no events, since
- * they would only multiply the states. If it reads one of them here, the search is repeated with all.
- *
- * @param ofMutant the result of the mutant's search
- * @returns null if the spec rejects the mutant's parameters
- */
-export async function searchUnedited(
-  spec: Spec,
-  ofMutant: Pick<RunResult, "unreadHistories">,
-  search: (spec: Spec) => Promise<RunResult>,
-): Promise<RunResult | null> {
-  const paused = ofMutant.unreadHistories ?? [];
-  const result = paused.length === 0 ? null : await search(withPaused(spec, paused)).catch(nullIfUsers);
-  if (result !== null && paused.every((name) => result.unreadHistories?.includes(name))) return result;
+export type Search = (spec: Spec, limits: RunLimits) => Promise<RunResult>;
+
+/** @returns null if the spec rejects the mutant's parameters */
+export async function searchUnedited(spec: Spec, limits: RunLimits, search: Search): Promise<RunResult | null> {
   try {
-    return await search(spec);
+    return await search(spec, limits);
   } catch (error) {
     if (error instanceof UserError && error.exitCode === EXIT.load) return null;
     throw error;
   }
 }
 
-/** The paused observers may be the reason for such an error: a property that reads one can miss what would have ended the search. */
-function nullIfUsers(error: unknown): null {
-  if (error instanceof UserError) return null;
-  throw error;
+/**
+ * Whether a quick search shows that nothing breaks up to a depth. It does not check purity, and the paused observers see no events.
+ * False if it finds anything, or a paused history is read: only the usual search can tell what is so then.
+ *
+ * @param paused observers that are probably not read, so that they would only multiply the states
+ */
+export async function isQuicklyCleared(
+  spec: Spec,
+  depthMax: number,
+  paused: readonly string[],
+  search: Search,
+): Promise<boolean> {
+  try {
+    const { verdict, unreadHistories = [] } = await search(withPaused(spec, paused), { depthMax, checksPurity: false });
+    return (verdict === "holds" || verdict === "incomplete") && paused.every((name) => unreadHistories.includes(name));
+  } catch (error) {
+    if (error instanceof UserError) return false;
+    throw error;
+  }
 }
 
 function withPaused(spec: Spec, paused: readonly string[]): Spec {

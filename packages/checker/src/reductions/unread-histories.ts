@@ -9,11 +9,13 @@ import type { ClusterSystem } from "../cluster/system.ts";
 import { partOf } from "../engine/reads.ts";
 import { partsRead } from "./lasting-properties.ts";
 
-/** The names of the observers on which no verdict of a search has depended so far. */
+/** The names of the observers on which nothing in a search has depended so far, apart from the number of states. */
 export function unreadIn(system: ClusterSystem): readonly string[] {
   const { observers, historyAt, sometimes, quiescent, runs, options } = system;
-  // These tell a step that changes only a history from one that changes nothing. And histories decide which messages can be forged.
-  if (quiescent.length + runs.length > 0 || liarsOf(options).length > 0) return [];
+  // For quiescent properties and those of runs, a step that changes only a history differs from one that changes nothing.
+  if (quiescent.length + runs.length > 0) return [];
+  // Histories decide which messages can be forged. And a constraint may need one later, to bound the search.
+  if (liarsOf(options).length > 0 || options.constraint !== undefined) return [];
   const read = sometimes.reduce((all, { parts }) => all | parts, partsRead(system));
   return observers.flatMap(({ name }, index) => ((read & partOf(historyAt + index)) === 0 ? [name] : []));
 }
