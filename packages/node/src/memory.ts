@@ -132,7 +132,7 @@ export type MemoryShares = {
   readonly sessionBytes: number;
   /** The maximal size of the commands that wait until the member has caught up. */
   readonly catchUpBytes: number;
-  /** The maximal size of the commands that clients wait for. Their long requests of any kind have the same limit. */
+  /** The maximal size of the commands that clients wait for. Their long requests have the same limit, and so have incomplete ones. */
   readonly pendingBytes: number;
 };
 

@@ -3,6 +3,7 @@
  * delivers events to watchers.
  */
 
+import { memoryShares } from "../memory.ts";
 import type { PeerAddress } from "../peers/index.ts";
 import type { TlsIdentity } from "../security/tls.ts";
 import type { Backend } from "../server/backend.ts";
@@ -12,7 +13,7 @@ import type { Spans } from "../telemetry/spans.ts";
 import { apiVersion } from "../version.ts";
 import { spanned } from "./call-spans.ts";
 import { LeaderWatch } from "./leader-watch.ts";
-import { ApiMember } from "./member.ts";
+import { ApiMember, UNREAD_MS } from "./member.ts";
 import type { ApiLimits } from "./member.ts";
 import type { NamedMethod } from "./methods.ts";
 import { authMethods } from "./services/auth.ts";
@@ -27,6 +28,7 @@ import { operatorMethods } from "./services/operator.ts";
 import { sessionMethods } from "./services/sessions.ts";
 import { watchMethod } from "./services/watch.ts";
 import { codeName } from "./status.ts";
+import { ArrivalRoom } from "./transport/arrival-room.ts";
 import { openHttp2 } from "./transport/http2.ts";
 import type { OpenTransport } from "./transport/transport.ts";
 import { counted } from "./traffic.ts";
@@ -99,6 +101,7 @@ export async function openApiOver(open: OpenTransport, options: ApiOptions): Pro
       tls: options.tls,
       onTurnedAway: options.onTurnedAway,
       maxMessageBytes: limits.maxRequestBytes + OVERHEAD_BYTES,
+      arrivalRoom: new ArrivalRoom(limits.arrivingBytes ?? memoryShares().pendingBytes, limits.unreadMs ?? UNREAD_MS),
       maxConcurrentStreams: limits.maxConcurrentStreams,
       gateway: { isEnabled, origins, probe: (path, search) => answerToProbe(probes, path, search) },
       onCall(path, code, seconds) {

@@ -33,7 +33,9 @@ export type ApiLimits = {
   readonly answerBytes?: number;
   /** The maximal size of all long requests that run, by default a share of the heap. */
   readonly longRequestBytes?: number;
-  /** How long a client may stop reading a snapshot or another long answer, by default `UNREAD_MS`. */
+  /** The maximal memory of all long requests that have arrived in part, by default a share of the heap. */
+  readonly arrivingBytes?: number;
+  /** How long a client may stop reading a snapshot or another long answer, or sending a long request, by default `UNREAD_MS`. */
   readonly unreadMs?: number;
   /** Whether a member may still run an earlier version, which has other limits for sessions. */
   readonly isUpgrading?: () => boolean;

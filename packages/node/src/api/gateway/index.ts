@@ -4,6 +4,7 @@
  */
 
 import { typesOf } from "../codec.ts";
+import type { ArrivalRoom } from "../transport/arrival-room.ts";
 import { timeoutMsOf } from "../transport/deadline.ts";
 import type { Exchange, Work } from "../transport/exchange.ts";
 import type { CallContext, GatewayOptions, Method } from "../transport/transport.ts";
@@ -32,17 +33,20 @@ export class Gateway {
   readonly #options: GatewayOptions;
   readonly #methods: ReadonlyMap<string, Method>;
   readonly #maxMessageBytes: number;
+  readonly #room: ArrivalRoom;
   readonly #begin: (call: GatewayCall) => void;
 
   constructor(
     options: GatewayOptions,
     methods: ReadonlyMap<string, Method>,
     maxMessageBytes: number,
+    room: ArrivalRoom,
     begin: (call: GatewayCall) => void,
   ) {
     this.#options = options;
     this.#methods = methods;
     this.#maxMessageBytes = maxMessageBytes;
+    this.#room = room;
     this.#begin = begin;
   }
 
@@ -66,7 +70,7 @@ export class Gateway {
     const method = this.#methods.get(name);
     if (method === undefined) return answer(request, textAnswer(404, "Not Found"), fields);
     if (request.verb !== "POST") return answer(request, textAnswer(405, "Method Not Allowed"), fields);
-    const exchange = new JsonExchange(request, formsOf(name, method), fields, this.#maxMessageBytes);
+    const exchange = new JsonExchange(request, formsOf(name, method), fields, this.#maxMessageBytes, this.#room);
     const context = { metadata: (key: string) => request.header(METADATA + key) };
     const timeoutMs = timeoutMsOf(request.header("grpc-timeout"));
     this.#begin({ path: name, method, exchange, context, timeoutMs, work });

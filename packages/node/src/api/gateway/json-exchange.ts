@@ -2,9 +2,11 @@
 
 import { CODE, StatusError } from "../status.ts";
 import type { Code, Status } from "../status.ts";
+import type { ArrivalRoom } from "../transport/arrival-room.ts";
 import type { Exchange, ExchangeListener } from "../transport/exchange.ts";
 import type { StreamListener } from "../transport/h2/stream.ts";
 import { LongAnswer } from "../transport/long-answer.ts";
+import { PartialRequest } from "../transport/partial-request.ts";
 import { bytesOfAnswer } from "../transport/transport.ts";
 import type { LongMessage, Message } from "../transport/transport.ts";
 import type { HeaderFields, WebRequest } from "../transport/web-request.ts";
@@ -33,6 +35,7 @@ export class JsonExchange implements Exchange, StreamListener {
   /** The response's headers. */
   readonly #fields: HeaderFields;
   readonly #maxMessageBytes: number;
+  readonly #partial: PartialRequest;
   readonly #values: JsonValues;
   #isIgnoring = false;
   #received = 0;
@@ -44,12 +47,19 @@ export class JsonExchange implements Exchange, StreamListener {
   #isFull = false;
   #isEnding = false;
 
-  constructor(request: WebRequest, forms: MessageForms, fields: HeaderFields, maxMessageBytes: number) {
+  constructor(
+    request: WebRequest,
+    forms: MessageForms,
+    fields: HeaderFields,
+    maxMessageBytes: number,
+    room: ArrivalRoom,
+  ) {
     this.#request = request;
     this.#forms = forms;
     this.#fields = fields;
     this.#maxMessageBytes = maxMessageBytes;
-    this.#values = new JsonValues(JSON_SIZE * maxMessageBytes);
+    this.#partial = new PartialRequest(room, (error) => this.#invalid(error));
+    this.#values = new JsonValues(JSON_SIZE * maxMessageBytes, this.#partial);
   }
 
   /** Begins to read, once there is a listener. */
@@ -87,7 +97,7 @@ export class JsonExchange implements Exchange, StreamListener {
   }
 
   closed(): void {
-    this.#isIgnoring = true;
+    this.ignoreRest();
     this.#queue = [];
     this.#longAnswer?.resume();
     this.listener?.closed();
@@ -108,7 +118,7 @@ export class JsonExchange implements Exchange, StreamListener {
   }
 
   #invalid(error: unknown): void {
-    this.#isIgnoring = true;
+    this.ignoreRest();
     this.#isInvalid = true;
     // As in etcd, where a stream's requests are read after the call has begun.
     const isUnknown = this.#forms.hasManyRequests && error instanceof StatusError;
@@ -151,6 +161,7 @@ export class JsonExchange implements Exchange, StreamListener {
 
   ignoreRest(): void {
     this.#isIgnoring = true;
+    this.#partial.clear();
   }
 
   pause(): void {

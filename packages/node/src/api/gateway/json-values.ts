@@ -1,6 +1,7 @@
 import { NESTING_MAX } from "../codec.ts";
 import { CODE, StatusError } from "../status.ts";
 import type { Status } from "../status.ts";
+import type { PartialRequest } from "../transport/partial-request.ts";
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
@@ -8,27 +9,29 @@ const OPENING = new Set([0x7b, 0x5b]);
 const CLOSING = new Set([0x7d, 0x5d]);
 /** A list of messages adds a bracket to that of each message. The functions that read and show deeper JSON would exhaust the stack. */
 const DEPTH_MAX = 2 * NESTING_MAX;
+/** The buffer of an incomplete object grows by this factor. Its length is not known, and unused bytes take room too. */
+const GROWTH = 1.5;
 
 /** Finds the objects in a stream of JSON. Nothing has to separate them. */
 export class JsonValues {
   readonly #maxBytes: number;
-  /** What has arrived of the next object: its first `#bytes` bytes. */
-  #buffer = Buffer.alloc(0);
-  #bytes = 0;
+  /** The part of the next object that has arrived. */
+  readonly #partial: PartialRequest;
   /** The number of open brackets, and whether the last byte was in a string, and a backslash in it. */
   #depth = 0;
   #isInString = false;
   #isEscaped = false;
 
   /** A value may have at most `maxBytes`. */
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, partial: PartialRequest) {
     this.#maxBytes = maxBytes;
+    this.#partial = partial;
   }
 
   /**
    * The objects that are complete after `piece`.
    *
-   * @throws StatusError if one is too large or nested too deep; the rest of the stream is then unusable
+   * @throws StatusError if one is too large or nested too deep, MemberError if it has no room; the rest of the stream is then unusable
    */
   push(piece: Buffer): readonly string[] {
     const values: string[] = [];
@@ -45,9 +48,8 @@ export class JsonValues {
 
   /** What follows the last object, without the white space around it. It is then forgotten. */
   rest(): string {
-    const text = this.#buffer.toString("utf8", 0, this.#bytes).trim();
-    this.#buffer = Buffer.alloc(0);
-    this.#bytes = 0;
+    const text = this.#partial.bytes.toString().trim();
+    this.#partial.clear();
     return text;
   }
 
@@ -75,17 +77,10 @@ export class JsonValues {
     return false;
   }
 
-  /** Copies the piece, since a client may send single bytes, and each would take far more memory. */
   #add(piece: Buffer): void {
-    const bytes = this.#bytes + piece.length;
+    const bytes = this.#partial.length + piece.length;
     if (bytes > this.#maxBytes) throw new StatusError(tooLarge(bytes, this.#maxBytes));
-    if (bytes > this.#buffer.length) {
-      const larger = Buffer.allocUnsafe(2 * bytes);
-      this.#buffer.copy(larger, 0, 0, this.#bytes);
-      this.#buffer = larger;
-    }
-    piece.copy(this.#buffer, this.#bytes);
-    this.#bytes = bytes;
+    this.#partial.add(piece, Math.ceil(GROWTH * bytes));
   }
 }
 

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { encoder } from "../codec.ts";
 import { filled, methods } from "../testing/definitions.ts";
+import { unlimitedRequest } from "../testing/unlimited.ts";
 import { bytesOfJson } from "./from-json.ts";
 import { JsonValues } from "./json-values.ts";
 import { longJsonOf } from "./long-json.ts";
@@ -88,7 +89,9 @@ test("extremely nested requests are refused", () => {
 });
 
 test("so are brackets without end", () => {
-  expect(() => new JsonValues(1_000_000).push(Buffer.from(`{"limit":${"[".repeat(900)}`))).toThrow("brackets");
+  expect(() => new JsonValues(1_000_000, unlimitedRequest()).push(Buffer.from(`{"limit":${"[".repeat(900)}`))).toThrow(
+    "brackets",
+  );
 });
 
 test("a long answer is the same in pieces, however its bytes arrive", () => {
@@ -127,7 +130,7 @@ test("objects are found however their bytes arrive", () => {
     fc.property(values, fc.constantFrom("", "\n", " "), fc.integer({ min: 1, max: 20 }), (objects, between, size) => {
       const texts = objects.map((object) => JSON.stringify(object));
       const bytes = Buffer.from(texts.join(between));
-      const found = new JsonValues(1_000_000);
+      const found = new JsonValues(1_000_000, unlimitedRequest());
       const received: string[] = [];
       for (let at = 0; at < bytes.length; at += size) received.push(...found.push(bytes.subarray(at, at + size)));
       expect(received).toEqual(texts);

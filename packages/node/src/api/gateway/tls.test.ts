@@ -8,6 +8,7 @@ import { makeCa, makePair, tlsOf } from "../../security/fixture.ts";
 import type { Pair } from "../../security/fixture.ts";
 import { openHttp2 } from "../transport/http2.ts";
 import type { Transport } from "../transport/transport.ts";
+import { UNLIMITED_ROOM } from "../testing/unlimited.ts";
 
 let ca: Pair;
 let transport: Transport;
@@ -22,6 +23,7 @@ beforeEach(async () => {
     listen: [{ host: "127.0.0.1", port: 0 }],
     tls: tlsOf(await makePair({ name: "server", ca }), ca, { clientCertAuth: true }),
     maxMessageBytes: 1_000,
+    arrivalRoom: UNLIMITED_ROOM,
     maxConcurrentStreams: 10,
     gateway: { isEnabled: true, origins: [], probe: () => null },
     onCall: () => undefined,

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { unlimitedRequest } from "../testing/unlimited.ts";
 import { timeoutMsOf } from "./deadline.ts";
 import { FrameReader, framed } from "./frames.ts";
 import { HpackReader } from "./h2/hpack.ts";
@@ -10,7 +11,7 @@ test("messages are found however their bytes arrive", () => {
   fc.assert(
     fc.property(fc.array(message, { maxLength: 8 }), fc.array(fc.integer({ min: 1, max: 30 })), (messages, cuts) => {
       const bytes = Buffer.concat(messages.map(framed));
-      const reader = new FrameReader(40);
+      const reader = new FrameReader(40, unlimitedRequest());
       const found: Buffer[] = [];
       let at = 0;
       for (const cut of [...cuts, bytes.length]) {
@@ -26,9 +27,11 @@ test("messages are found however their bytes arrive", () => {
 
 test("a message that is too large is refused before it has arrived, and so is a compressed one", () => {
   const head = framed(Buffer.alloc(41)).subarray(0, 5);
-  expect(() => new FrameReader(40).push(head)).toThrow("grpc: received message larger than max (41 vs. 40)");
-  expect(new FrameReader(41).push(head)).toEqual([]);
-  expect(() => new FrameReader(40).push(Buffer.from([1, 0, 0, 0, 0]))).toThrow("compressed");
+  expect(() => new FrameReader(40, unlimitedRequest()).push(head)).toThrow(
+    "grpc: received message larger than max (41 vs. 40)",
+  );
+  expect(new FrameReader(41, unlimitedRequest()).push(head)).toEqual([]);
+  expect(() => new FrameReader(40, unlimitedRequest()).push(Buffer.from([1, 0, 0, 0, 0]))).toThrow("compressed");
 });
 
 test("a timeout is never shorter than what the client asked for", () => {

@@ -5,8 +5,11 @@
  */
 
 import { CODE, StatusError } from "../status.ts";
+import type { PartialRequest } from "./partial-request.ts";
 
 const HEAD_BYTES = 5;
+/** The buffer of an incomplete frame grows by this factor: little is copied twice, and a header alone takes no memory for its message. */
+const GROWTH = 8;
 
 export function framed(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(HEAD_BYTES + message.length);
@@ -32,56 +35,65 @@ export function bufferOver({ buffer, byteOffset, byteLength }: Uint8Array): Buff
 export class FrameReader {
   readonly #maxBytes: number;
   /** The part of the next frame that has arrived. */
-  #pieces: Buffer[] = [];
-  #bytes = 0;
+  readonly #partial: PartialRequest;
   /** The number of bytes needed to continue: first the header, then the whole frame. */
   #wanted = HEAD_BYTES;
 
   /** A message may have at most `maxBytes`. */
-  constructor(maxBytes: number) {
+  constructor(maxBytes: number, partial: PartialRequest) {
     this.#maxBytes = maxBytes;
+    this.#partial = partial;
   }
 
   /** Whether a frame is incomplete. */
   get isWithin(): boolean {
-    return this.#bytes > 0;
+    return this.#partial.length > 0;
   }
 
   /**
    * The messages that are complete after `piece`.
    *
-   * @throws StatusError if a message is compressed or too large; the rest of the stream is then unusable
+   * @throws StatusError if a message is compressed or too large, MemberError if it has no room; the rest of the stream is then unusable
    */
   push(piece: Buffer): readonly Buffer[] {
-    this.#pieces.push(piece);
-    this.#bytes += piece.length;
     const messages: Buffer[] = [];
-    while (this.#bytes >= this.#wanted) {
-      const arrived = this.#joined();
-      if (this.#wanted === HEAD_BYTES) {
-        this.#wanted += this.#lengthIn(arrived);
-        if (this.#bytes < this.#wanted) break;
+    let at = 0;
+    while (at < piece.length) {
+      if (!this.isWithin && piece.length - at >= HEAD_BYTES) {
+        const bytes = HEAD_BYTES + this.#lengthIn(piece, at);
+        if (at + bytes <= piece.length) {
+          messages.push(piece.subarray(at + HEAD_BYTES, at + bytes));
+          at += bytes;
+          continue;
+        }
+        this.#wanted = bytes;
       }
-      messages.push(arrived.subarray(HEAD_BYTES, this.#wanted));
-      this.#pieces = this.#bytes > this.#wanted ? [arrived.subarray(this.#wanted)] : [];
-      this.#bytes -= this.#wanted;
-      this.#wanted = HEAD_BYTES;
+      const part = piece.subarray(at, at + this.#wanted - this.#partial.length);
+      at += part.length;
+      const message = this.#add(part);
+      if (message !== null) messages.push(message);
     }
     return messages;
   }
 
-  #joined(): Buffer {
-    const [first] = this.#pieces;
-    const joined = this.#pieces.length === 1 && first !== undefined ? first : Buffer.concat(this.#pieces);
-    this.#pieces = [joined];
-    return joined;
+  /** Returns the message if it is complete with `part`. */
+  #add(part: Buffer): Buffer | null {
+    const partial = this.#partial;
+    partial.add(part, Math.min(this.#wanted, GROWTH * (partial.length + part.length)));
+    if (partial.length === HEAD_BYTES) this.#wanted = HEAD_BYTES + this.#lengthIn(partial.bytes, 0);
+    if (partial.length < this.#wanted) return null;
+    const message = partial.bytes.subarray(HEAD_BYTES);
+    partial.clear();
+    this.#wanted = HEAD_BYTES;
+    return message;
   }
 
-  #lengthIn(head: Buffer): number {
-    if (head[0] !== 0) {
+  /** The length in the header that begins at `at`. */
+  #lengthIn(bytes: Buffer, at: number): number {
+    if (bytes[at] !== 0) {
       throw new StatusError({ code: CODE.unimplemented, message: "grpc: compressed messages are not supported" });
     }
-    const length = head.readUInt32BE(1);
+    const length = bytes.readUInt32BE(at + 1);
     if (length <= this.#maxBytes) return length;
     const message = `grpc: received message larger than max (${length} vs. ${this.#maxBytes})`;
     throw new StatusError({ code: CODE.resourceExhausted, message });

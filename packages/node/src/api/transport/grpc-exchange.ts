@@ -2,10 +2,12 @@
 
 import type { Code, Status } from "../status.ts";
 import { OK } from "../status.ts";
+import type { ArrivalRoom } from "./arrival-room.ts";
 import type { Exchange, ExchangeListener } from "./exchange.ts";
 import { bufferOver, framed, FrameReader, headOf } from "./frames.ts";
 import type { Stream, StreamListener } from "./h2/stream.ts";
 import { LongAnswer } from "./long-answer.ts";
+import { PartialRequest } from "./partial-request.ts";
 import { bytesOfAnswer } from "./transport.ts";
 import type { LongMessage, Message } from "./transport.ts";
 import { RESPONSE_HEADERS, statusOnly, trailersOf } from "./wire.ts";
@@ -15,13 +17,15 @@ const OK_TRAILERS = trailersOf(OK);
 export class GrpcExchange implements Exchange, StreamListener {
   listener: ExchangeListener | null = null;
   readonly #stream: Stream;
+  readonly #partial: PartialRequest;
   readonly #reader: FrameReader;
   #isIgnoring = false;
   #longAnswer: LongAnswer | null = null;
 
-  constructor(stream: Stream, maxMessageBytes: number) {
+  constructor(stream: Stream, maxMessageBytes: number, room: ArrivalRoom) {
     this.#stream = stream;
-    this.#reader = new FrameReader(maxMessageBytes);
+    this.#partial = new PartialRequest(room, (error) => this.#invalid(error));
+    this.#reader = new FrameReader(maxMessageBytes, this.#partial);
     stream.listener = this;
   }
 
@@ -33,9 +37,7 @@ export class GrpcExchange implements Exchange, StreamListener {
     try {
       messages = this.#reader.push(piece);
     } catch (error) {
-      this.#isIgnoring = true;
-      this.listener?.invalid(error);
-      return;
+      return this.#invalid(error);
     }
     for (const message of messages) this.listener?.message(message);
   }
@@ -50,8 +52,14 @@ export class GrpcExchange implements Exchange, StreamListener {
   }
 
   closed(): void {
+    this.ignoreRest();
     this.#longAnswer?.resume();
     this.listener?.closed();
+  }
+
+  #invalid(error: unknown): void {
+    this.ignoreRest();
+    this.listener?.invalid(error);
   }
 
   // --- the call's functions
@@ -90,6 +98,7 @@ export class GrpcExchange implements Exchange, StreamListener {
 
   ignoreRest(): void {
     this.#isIgnoring = true;
+    this.#partial.clear();
   }
 
   pause(): void {

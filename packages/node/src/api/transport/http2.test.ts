@@ -6,6 +6,7 @@ import type { ClientHttp2Session, ClientHttp2Stream, IncomingHttpHeaders, Outgoi
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
+import { UNLIMITED_ROOM } from "../testing/unlimited.ts";
 import { framed } from "./frames.ts";
 import { openHttp2 } from "./http2.ts";
 import type { UnaryContext, UnaryMethod } from "./transport.ts";
@@ -124,6 +125,7 @@ test("a method knows when its client has gone or waits no longer", async () => {
     listen: [{ host: "127.0.0.1", port: 0 }],
     tls: null,
     maxMessageBytes: 1_000,
+    arrivalRoom: UNLIMITED_ROOM,
     maxConcurrentStreams: 10,
     onCall: () => undefined,
     onTurnedAway: () => undefined,

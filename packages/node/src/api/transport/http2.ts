@@ -190,7 +190,7 @@ class GrpcServer implements Transport {
     if (refusal !== null) return stream.respondOnly(refusalOf(refusal));
     const method = this.#options.methods.get(path);
     if (method === undefined) return stream.respondOnly(statusOnly(unknownMethod(path)));
-    const exchange = new GrpcExchange(stream, this.#options.maxMessageBytes);
+    const exchange = new GrpcExchange(stream, this.#options.maxMessageBytes, this.#options.arrivalRoom);
     const timeoutMs = timeoutMsOf(headers.get("grpc-timeout"));
     this.#begin({ path, method, exchange, context: contextOf(headers), timeoutMs, work: connection });
   }
@@ -218,9 +218,9 @@ class GrpcServer implements Transport {
 
   async #loadGateway(): Promise<LoadedGateway> {
     const { Gateway, Http1Server } = await import("../gateway/index.ts");
-    const { gateway: options, methods, maxMessageBytes, maxConcurrentStreams } = this.#options;
+    const { gateway: options, methods, maxMessageBytes, arrivalRoom, maxConcurrentStreams } = this.#options;
     if (options === undefined) throw new Error("There is no gateway.");
-    const gateway = new Gateway(options, methods, maxMessageBytes, (call) => this.#begin(call));
+    const gateway = new Gateway(options, methods, maxMessageBytes, arrivalRoom, (call) => this.#begin(call));
     const http1 = new Http1Server(maxConcurrentStreams, (request, work) => gateway.handle(request, work));
     return { gateway, http1 };
   }

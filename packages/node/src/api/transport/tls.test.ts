@@ -7,6 +7,7 @@ import { afterEach, beforeAll, expect, test } from "vitest";
 import { tlsOf, makeCa, makePair } from "../../security/fixture.ts";
 import type { Pair } from "../../security/fixture.ts";
 import type { TlsIdentity } from "../../security/tls.ts";
+import { UNLIMITED_ROOM } from "../testing/unlimited.ts";
 import { framed } from "./frames.ts";
 import { openHttp2 } from "./http2.ts";
 import type { Transport } from "./transport.ts";
@@ -27,6 +28,7 @@ function open(tls: Partial<TlsIdentity>): Promise<Transport> {
     listen: [{ host: "127.0.0.1", port: 0 }],
     tls: tlsOf(server, ca, { clientCertAuth: false, ...tls }),
     maxMessageBytes: 100,
+    arrivalRoom: UNLIMITED_ROOM,
     maxConcurrentStreams: 10,
     onCall: () => undefined,
     onTurnedAway: (address, reason) => void turnedAway.push(`${address} ${reason}`),

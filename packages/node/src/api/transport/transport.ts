@@ -7,6 +7,7 @@ import type { PeerAddress } from "../../peers/index.ts";
 import type { TlsIdentity } from "../../security/tls.ts";
 import type { Answer as WebAnswer } from "../../telemetry/probes.ts";
 import type { Code, Status } from "../status.ts";
+import type { ArrivalRoom } from "./arrival-room.ts";
 
 export type CallContext = {
   /** A value of the request's metadata; the first if there are several. Names are in lower case. */
@@ -97,6 +98,8 @@ export type TransportOptions = {
   readonly tls: TlsIdentity | null;
   /** In bytes. A larger message ends its call with `resourceExhausted`. */
   readonly maxMessageBytes: number;
+  /** For requests that have arrived in part. */
+  readonly arrivalRoom: ArrivalRoom;
   /** For one connection. */
   readonly maxConcurrentStreams: number;
   /** Without it, only gRPC is served. */

@@ -11,6 +11,7 @@ import { CODE } from "../../status.ts";
 import { framed } from "../frames.ts";
 import { openHttp2 } from "../http2.ts";
 import type { Method, StreamMethod, Transport } from "../transport.ts";
+import { UNLIMITED_ROOM } from "../../testing/unlimited.ts";
 import { Connection } from "./connection.ts";
 import { ERROR, FLAG, PREFACE, SETTING, TYPE, frameOf, numberFrame, settingsFrame, writeHead } from "./framing.ts";
 import { data, fieldsOf, headers, RawClient, requestBlock } from "./raw-client.ts";
@@ -52,6 +53,7 @@ beforeEach(async () => {
     listen: [{ host: "127.0.0.1", port: 0 }],
     tls: null,
     maxMessageBytes: 4 * 1024 * 1024,
+    arrivalRoom: UNLIMITED_ROOM,
     maxConcurrentStreams: 3,
     onCall: (path, code) => void calls.push(`${path} ${code}`),
     onTurnedAway: () => undefined,
