@@ -4,11 +4,22 @@ import { createSecureServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import tls from "node:tls";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { makeCa, makePair } from "../security/fixture.ts";
 import { MemberClient } from "./client.ts";
 
-/** Connects to a server with such a certificate. Returns the name that the server was told, or the client's error. */
+const { connect } = tls;
+
+/** Resolves with the first error of a TLS connection that this process opens. gRPC only tries again, and does not report it. */
+function tlsError(): Promise<unknown> {
+  return new Promise((resolve) => {
+    const spy = vi.spyOn(tls, "connect").mockImplementation((...given) => connect(...given).once("error", resolve));
+    onTestFinished(() => spy.mockRestore());
+  });
+}
+
+/** Connects to a server with such a certificate. Returns the name that the server was told, or the handshake's error. */
 async function nameSentTo(host: string, wishes: Parameters<typeof makePair>[0], skipVerification = false) {
   const ca = await makeCa();
   const folder = mkdtempSync(join(tmpdir(), "quorate-client-"));
@@ -19,8 +30,7 @@ async function nameSentTo(host: string, wishes: Parameters<typeof makePair>[0], 
   let name: unknown = null;
   server.on("secureConnection", (socket) => (name = socket.on("error", () => {}).servername));
   const endpoint = `https://${host}:${(server.address() as AddressInfo).port}`;
-  // A connection that is refused takes all of this time.
-  const dialMs = wishes?.onlyHost === undefined || skipVerification ? 300_000 : 1_000;
+  const dialMs = 300_000;
   const files = { caFile, certFile: null, keyFile: null };
   const client = new MemberClient(endpoint, { endpoints: [], ...files, skipVerification, dialMs, commandMs: dialMs });
   onTestFinished(() => {
@@ -28,7 +38,7 @@ async function nameSentTo(host: string, wishes: Parameters<typeof makePair>[0], 
     server.close();
     rmSync(folder, { recursive: true });
   });
-  return await client.connect().then(() => name, String);
+  return await Promise.race([tlsError(), client.connect().then(() => name, String)]);
 }
 
 test("a host's name is sent in the handshake, and an IP address is not", async () => {
@@ -38,7 +48,10 @@ test("a host's name is sent in the handshake, and an IP address is not", async (
 
 test("the certificate has to be for the address, and not for the name that is sent in its place", async () => {
   const wishes = { onlyHost: "address.invalid" };
-  expect(await nameSentTo("127.0.0.1", wishes)).toContain("can't be reached");
+  expect(await nameSentTo("127.0.0.1", wishes)).toMatchObject({
+    code: "ERR_TLS_CERT_ALTNAME_INVALID",
+    host: "127.0.0.1",
+  });
   // The handshake itself works.
   expect(await nameSentTo("127.0.0.1", wishes, true)).toBe("address.invalid");
 });
