@@ -52,12 +52,35 @@ test.each([
     EXIT.usage,
     /^quorate: There is no flag --max-txn-op\. Did you mean --max-txn-ops\?\n$/,
   ],
+  [["--", "--listen-metrics-urls", "none"], EXIT.configuration, /^quorate: --listen-metrics-urls is none, but /],
   [["--", "--name"], EXIT.usage, /^quorate: option '--name <name>' argument missing\n/],
 ])("%j is reported before anything is made", async (words, exitCode, message) => {
   const { code, stderr } = await workplace.quorate("cluster", "--data-dir", "never", ...words);
   expect(stderr).toMatch(message);
   expect(code).toBe(exitCode);
   expect(existsSync(join(workplace.folder, "never"))).toBe(false);
+});
+
+test("addresses that flags give replace the planned ones", async () => {
+  const [base = 0] = await freePorts(PORTS);
+  const [clients, metrics] = [`127.0.0.1:${base + 10}`, `http://127.0.0.1:${base + 20}`];
+  const flags = ["--listen-client-urls", `http://${clients}`, "--listen-metrics-urls", metrics];
+  const cluster = workplace.start([
+    "cluster",
+    "--size",
+    "1",
+    "--base-port",
+    `${base}`,
+    "--data-dir",
+    "given",
+    "--",
+    ...flags,
+  ]);
+  await cluster.says(/Try it/);
+  cluster.child.kill("SIGINT");
+  const { stdout } = await cluster.ended;
+  expect(stdout).toContain(`| ${clients} | ${metrics}/metrics |`);
+  expect(stdout).toContain(`ETCDCTL_ENDPOINTS=${clients} `);
 });
 
 test("a member that can't start ends the others, with its reason and its exit code", async () => {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { errorText } from "@quorate/core/words";
 import pc from "picocolors";
 import { LocalMember, memberEnvironment } from "./local-member.ts";
-import type { LocalMemberPlan } from "./local-member.ts";
+import type { LocalMemberPlan, LocalUrls } from "./local-member.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { compareWithData } from "./known-cluster.ts";
@@ -36,7 +36,7 @@ export async function clusterCommand(
 ): Promise<ExitCode> {
   const plans = plansOf(options);
   // A wrong flag is reported before any folder or process is made.
-  for (const { words } of plans) serveOptions(readFlags(words.slice(1)), memberEnvironment());
+  for (const { words } of plans) checkFlags(readFlags(words.slice(1)));
   try {
     makeFolder(options.dataDir, 0o700);
   } catch (error) {
@@ -47,12 +47,12 @@ export async function clusterCommand(
   const stopped = stopRequest();
   const members = plans.map((plan) => new LocalMember(plan, options.logs));
   try {
-    const isServing = await Promise.race([
-      stopped.then(() => false),
-      Promise.all(members.map((one) => one.ready(START_MS))).then(() => true),
+    const serving = await Promise.race([
+      stopped.then(() => null),
+      Promise.all(members.map(async (one) => ({ ...one.plan, ...(await one.ready(START_MS)) }))),
     ]);
-    if (!isServing) return EXIT.ok;
-    process.stdout.write(welcome(plans));
+    if (serving === null) return EXIT.ok;
+    process.stdout.write(welcome(serving));
     for (const member of members) void member.ended.then((how) => report(member, how));
     const everyEnd = Promise.all(members.map((member) => member.ended));
     const wasStopped = await Promise.race([stopped.then(() => true), everyEnd.then(() => false)]);
@@ -61,6 +61,14 @@ export async function clusterCommand(
   } finally {
     await Promise.all(members.map((member) => member.stop()));
   }
+}
+
+function checkFlags(words: ServeWords): void {
+  if (serveOptions(words, memberEnvironment()).options.listenMetricsUrls.length > 0) return;
+  throw new UserError(
+    EXIT.configuration,
+    "--listen-metrics-urls is none, but quorate cluster asks there whether a member serves. Give a URL, or leave the flag out.",
+  );
 }
 
 function stopRequest(): Promise<void> {
@@ -88,9 +96,7 @@ function plansOf({
   return names.map((name, at) => ({
     name,
     number: at,
-    clientUrl: url(at, 0),
     peerUrl: url(at, 1),
-    metricsUrl: url(at, 2),
     dataDir: join(dataDir, name),
     words: [
       "serve",
@@ -111,7 +117,7 @@ function plansOf({
 }
 
 /** The list of members, and commands to try next. */
-function welcome(plans: readonly LocalMemberPlan[]): string {
+function welcome(plans: readonly (LocalMemberPlan & LocalUrls)[]): string {
   const host = (url: string): string => url.replace("http://", "");
   const rows = plans.map(({ name, clientUrl, metricsUrl, dataDir }) => [
     name,

@@ -6,6 +6,7 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import pc from "picocolors";
+import * as z from "zod";
 import { prettyLine } from "../telemetry/pretty.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
@@ -14,12 +15,16 @@ export type LocalMemberPlan = {
   readonly name: string;
   /** From 0. */
   readonly number: number;
-  readonly clientUrl: string;
-  readonly metricsUrl: string;
   readonly dataDir: string;
   /** The arguments of `quorate`. */
   readonly words: readonly string[];
 };
+
+/** The URLs at which this machine reaches a member. */
+export type LocalUrls = { readonly clientUrl: string; readonly metricsUrl: string };
+
+/** A member's message once it has its ports. The user's flags may replace the planned ones, also by port 0. */
+const listening = z.object({ clients: z.tuple([z.string()], z.string()), metrics: z.tuple([z.string()], z.string()) });
 
 const COMMAND = fileURLToPath(new URL("../../bin/quorate.mjs", import.meta.url));
 const COLOURS = [pc.cyan, pc.magenta, pc.yellow, pc.blue, pc.green];
@@ -41,8 +46,8 @@ export class LocalMember {
   readonly #lastLines: string[] = [];
   #exitCode: number | null = null;
   #isStopping = false;
-  /** Until the member has its ports, an answer there comes from another process. */
-  #isListening = false;
+  /** Null until the member has its ports. An answer there would come from another process. */
+  #urls: LocalUrls | null = null;
 
   constructor(plan: LocalMemberPlan, showsLogs: boolean) {
     this.plan = plan;
@@ -55,7 +60,10 @@ export class LocalMember {
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       if (stream !== null) createInterface({ input: stream }).on("line", (line) => this.#onLine(line, showsLogs));
     }
-    this.#child.once("message", () => (this.#isListening = true));
+    this.#child.once("message", (message) => {
+      const { clients, metrics } = listening.parse(message);
+      this.#urls = { clientUrl: reachable(clients[0]), metricsUrl: reachable(metrics[0]) };
+    });
     this.ended = new Promise((resolve) => {
       this.#child.once("error", (error) => resolve(`it could not be started (${error.message})`));
       this.#child.once("close", (code, signal) => {
@@ -70,16 +78,18 @@ export class LocalMember {
   }
 
   /**
-   * Resolves when the member serves.
+   * Resolves with its URLs when the member serves.
    *
    * @throws UserError (by rejection) if it exits instead, or does not serve within `withinMs`
    */
-  async ready(withinMs: number): Promise<void> {
+  async ready(withinMs: number): Promise<LocalUrls> {
     const deadline = performance.now() + withinMs;
     const end = this.ended.then((how): never => {
       throw this.#failure(`has ended: ${how}`);
     });
-    while (!(await Promise.race([end, this.#isListening && isReady(this.plan.metricsUrl)]))) {
+    while (true) {
+      const urls = this.#urls;
+      if (urls !== null && (await Promise.race([end, isReady(urls.metricsUrl)]))) return urls;
       if (performance.now() > deadline) throw this.#failure(`does not serve after ${withinMs / 1000} s`);
       await Promise.race([end, sleep(PROBE_MS)]);
     }
@@ -108,6 +118,11 @@ export class LocalMember {
     const known = Object.values<ExitCode>(EXIT).find((code) => code === this.#exitCode && code !== EXIT.ok);
     return new UserError(known ?? EXIT.unavailable, `${this.plan.name} ${what}. The end of its log:\n${lines}`);
   }
+}
+
+/** Replaces a host that means every address of this machine by one of them. */
+function reachable(url: string): string {
+  return url.replace("//0.0.0.0:", "//127.0.0.1:").replace("//[::]:", "//[::1]:");
 }
 
 /** A learner counts too: it serves as far as it can until it is promoted. */

@@ -53,10 +53,10 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
   let monitor: Monitor | null = null;
   try {
     monitor = await monitorOf(options, node, metrics);
-    announce(options, node, monitor, log);
+    const listening = announce(options, node, monitor, log);
     onServing();
     // `quorate cluster` waits for this. If it is gone, the closed channel stops the member.
-    process.send?.("listening", () => undefined);
+    process.send?.(listening, () => undefined);
     return await untilEnd(node, stop, log);
   } finally {
     await monitor?.close();
@@ -106,7 +106,13 @@ async function monitorOf(
   });
 }
 
-function announce(options: NodeOptions, node: RunningNode, monitor: Monitor, log: NodeLog): void {
+/** Logs the URLs on which the member listens, and returns them. */
+function announce(
+  options: NodeOptions,
+  node: RunningNode,
+  monitor: Monitor,
+  log: NodeLog,
+): Record<"clients" | "peers" | "metrics", readonly string[]> {
   const urls = (addresses: readonly Address[], isTls: boolean): readonly string[] =>
     addresses.map((address) => urlOf(isTls ? "https" : "http", address));
   const listening = {
@@ -116,6 +122,7 @@ function announce(options: NodeOptions, node: RunningNode, monitor: Monitor, log
   };
   const { memberId, clusterId } = node.member;
   log.info({ ...listening, memberId, clusterId, protocol: options.protocol }, "serving");
+  return listening;
 }
 
 /** Waits until the member fails or has to stop. Then stops it, after it has transferred its leadership. */
