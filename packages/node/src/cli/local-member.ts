@@ -23,7 +23,7 @@ export type LocalMemberPlan = {
 /** The URLs at which this machine reaches a member. */
 export type LocalUrls = { readonly clientUrl: string; readonly metricsUrl: string };
 
-/** A member's message once it has its ports. The user's flags may replace the planned ones, also by port 0. */
+/** A member's second message, once it has its ports. The user's flags may replace the planned ones, also by port 0. */
 const listening = z.object({ clients: z.tuple([z.string()], z.string()), metrics: z.tuple([z.string()], z.string()) });
 
 const COMMAND = fileURLToPath(new URL("../../bin/quorate.mjs", import.meta.url));
@@ -60,7 +60,8 @@ export class LocalMember {
     for (const stream of [this.#child.stdout, this.#child.stderr]) {
       if (stream !== null) createInterface({ input: stream }).on("line", (line) => this.#onLine(line, showsLogs));
     }
-    this.#child.once("message", (message) => {
+    this.#child.on("message", (message) => {
+      if (message === "listening") return;
       const { clients, metrics } = listening.parse(message);
       this.#urls = { clientUrl: reachable(clients[0]), metricsUrl: reachable(metrics[0]) };
     });

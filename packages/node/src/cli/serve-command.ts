@@ -53,10 +53,10 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
   let monitor: Monitor | null = null;
   try {
     monitor = await monitorOf(options, node, metrics);
-    const listening = announce(options, node, monitor, log);
+    const urls = announce(options, node, monitor, log);
     onServing();
-    // `quorate cluster` waits for this. If it is gone, the closed channel stops the member.
-    process.send?.(listening, () => undefined);
+    // A parent such as `quorate cluster` waits for these. If it is gone, the closed channel stops the member.
+    for (const message of ["listening", urls]) process.send?.(message, () => undefined);
     return await untilEnd(node, stop, log);
   } finally {
     await monitor?.close();
