@@ -1,7 +1,7 @@
 /**
  * Every actual call of a protocol's, a spec's or an observer's function goes through here. The function is called on frozen
- * input, then on a copy of it, and the results must be equal. Since results are cached, actual calls are rare, so this costs
- * next to nothing and catches clocks, randomness, hidden state and mutation where they happen.
+ * input, then on a copy of it, and the results must be equal. This catches clocks, randomness, hidden state and mutation where they
+ * happen. Results are cached, so in a large search actual calls are rare, and it costs next to nothing.
  */
 
 import type { Table } from "../engine/table.ts";
