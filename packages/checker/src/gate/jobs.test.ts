@@ -2,10 +2,11 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import type { SpecFiles } from "../catalog/catalog.ts";
+import { EXIT } from "../exit.ts";
 import { model, value } from "../model/model.ts";
 import type { Mutant } from "../mutants/mutant.ts";
 import { run, SubjectError } from "../run.ts";
-import type { RunResult } from "../run.ts";
+import type { RunLimits, RunResult } from "../run.ts";
 import { spec } from "../spec.ts";
 import type { ParameterValues } from "../spec.ts";
 import { briefly, catchOf, countsOf, doJob, withOnly } from "./jobs.ts";
@@ -53,14 +54,19 @@ test("a mutant is not valid if its property breaks without the edit too", async 
   expect(await breaksUnedited({ max: 3, small: 2 })).toBe(true);
 });
 
-/** The searches of a mutant's job. `first` is added to the result of the mutant's own one. */
-async function searchesOf(mutant: Partial<Mutant>, first: Partial<RunResult> = {}): Promise<readonly string[]> {
+/** The searches of a mutant's job. `first` is added to the result of the mutant's own one, and `later` to the limits of the others. */
+async function searchesOf(
+  mutant: Partial<Mutant>,
+  first: Partial<RunResult> = {},
+  later: RunLimits = {},
+): Promise<readonly string[]> {
   const searches: string[] = [];
   const noting: typeof run = async (subject, limits) => {
     const { isBrief, checksPurity, depthMax } = limits ?? {};
     expect(isBrief).toBe(true);
     searches.push(`${checksPurity === false ? "quick" : "usual"}${depthMax === undefined ? "" : ` to ${depthMax}`}`);
-    return { ...(await run(subject, limits)), ...(searches.length === 1 ? first : {}) };
+    if (searches.length > 1) return await run(subject, { ...limits, ...later });
+    return { ...(await run(subject, limits)), ...first };
   };
   const engine = { run: noting, SubjectError };
   const job = briefly({ type: "mutant", files, mutant: { ...TOO_FAR, ...mutant } });
@@ -76,10 +82,17 @@ test("the spec is searched quickly without the edit, and as usual if that finds 
   expect(await searchesOf({ parameters }, { unreadHistories: ["x"] })).toEqual(["usual", "quick to 4", "usual to 4"]);
 });
 
+test("a mutant does not count if a limit ends the search without its edit early", async () => {
+  await expect(searchesOf({ parameters: { max: 3, small: 4 } }, {}, { statesMax: 2 })).rejects.toMatchObject({
+    exitCode: EXIT.incomplete,
+    message: expect.stringContaining("the search without its edit was stopped (max-states)"),
+  });
+});
+
 test("a search without a limit on depth, or for a step that throws, is never a quick one", async () => {
   const stuck = { replace: "counter < 0 ?", property: "atGoal", parameters: { goal: 1 } };
   expect(await searchesOf(stuck)).toEqual(["usual", "usual"]);
-  const throwing = { replace: "(null as any).x ?", property: "totality" };
+  const throwing = { replace: 'JSON.parse("{") ?', property: "totality" };
   expect(await searchesOf(throwing)).toEqual(["usual", "usual to 1"]);
 });
 

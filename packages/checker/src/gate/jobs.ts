@@ -186,6 +186,10 @@ export async function doJob(
     return { parameters, result, breaksUnedited: false };
   }
   const again = await searchUnedited(unedited, isWhole ? {} : { depthMax: result.depth }, search);
+  if (again !== null && again.limit !== null && again.limit !== "max-depth") {
+    const why = `the search without its edit was stopped (${again.limit}), so ${mutant.property} may break there too`;
+    throw new UserError(EXIT.incomplete, `${jobTitle(job)} is caught, but ${why}. Give it smaller parameters.`);
+  }
   return { parameters, result, breaksUnedited: again !== null && catchOf(mutant, again) !== null };
 }
 

@@ -32,8 +32,9 @@ export async function isQuicklyCleared(
   search: Search,
 ): Promise<boolean> {
   try {
-    const { verdict, unreadHistories = [] } = await search(withPaused(spec, paused), { depthMax, checksPurity: false });
-    return (verdict === "holds" || verdict === "incomplete") && paused.every((name) => unreadHistories.includes(name));
+    const result = await search(withPaused(spec, paused), { depthMax, checksPurity: false });
+    const { verdict, limit, unreadHistories = [] } = result;
+    return (verdict === "holds" || limit === "max-depth") && paused.every((name) => unreadHistories.includes(name));
   } catch (error) {
     if (error instanceof UserError) return false;
     throw error;

@@ -1,7 +1,9 @@
+import { fork } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { EXIT } from "../exit.ts";
 import { freePorts } from "../free-ports.ts";
 import { Workplace } from "./testing/workplace.ts";
@@ -81,6 +83,21 @@ test("addresses that flags give replace the planned ones", async () => {
   const { stdout } = await cluster.ended;
   expect(stdout).toContain(`| ${clients} | ${metrics}/metrics |`);
   expect(stdout).toContain(`ETCDCTL_ENDPOINTS=${clients} `);
+});
+
+test("a program that starts a member still gets the message `listening` first", async () => {
+  const [clients, peers, metrics] = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
+  const flags = Object.entries({ "client-urls": clients, "peer-urls": peers, "metrics-urls": metrics });
+  const words = ["serve", "--data-dir", "forked", ...flags.map(([flag, url]) => `--listen-${flag}=${url}`)];
+  const command = new URL("../../bin/quorate.mjs", import.meta.url);
+  const child = fork(command, words, { cwd: workplace.folder, execArgv: [], env: {}, stdio: "ignore" });
+  const ended = once(child, "exit");
+  onTestFinished(async () => {
+    child.kill("SIGKILL");
+    await ended;
+  });
+  const [first] = await Promise.race([once(child, "message"), ended]);
+  expect(first).toBe("listening");
 });
 
 test("a member that can't start ends the others, with its reason and its exit code", async () => {

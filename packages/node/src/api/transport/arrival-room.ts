@@ -39,7 +39,7 @@ export class ArrivalRoom {
   /**
    * Sets the room of a request to `bytes`, now that `arrivedBytes` of it are there.
    *
-   * @throws MemberError `tooManyRequests` if there is no room
+   * @throws MemberError `tooManyRequests` if the room is full
    */
   hold(tenant: Tenant, bytes: number, arrivedBytes: number): void {
     let share = this.#shares.get(tenant);

@@ -29,7 +29,7 @@ export class PartialRequest implements Tenant {
   /**
    * Copies the piece, since it would keep all that was read with it in memory. If it does not fit, the buffer grows to `grownBytes`.
    *
-   * @throws MemberError `tooManyRequests` if there is no room
+   * @throws MemberError `tooManyRequests` if the room is full
    */
   add(piece: Buffer, grownBytes: number): void {
     const length = this.#length + piece.length;
