@@ -15,11 +15,16 @@ const networks = fc.record<Network>({
   loss: fc.constantFrom(0, 1),
 });
 
+/** Those in which histories change, and observers may be paused. */
+const clusters = networks
+  .chain(randomCluster)
+  .filter(({ table }) => table.observers && table.constraint === null && !table.isByzantine);
+
 const DEPTH_MAX = 5;
 
 test("what a quick search clears in random clusters does not break in the usual one", async () => {
   let smaller = 0;
-  const agree = fc.asyncProperty(networks.chain(randomCluster), async ({ subject }) => {
+  const agree = fc.asyncProperty(clusters, async ({ subject }) => {
     for (const { options, ...claim } of claimByClaim(subject()).claims) {
       const built = spec({ about: "Random.", build: () => ({ ...claim, options: { ...options, sometimes: {} } }) });
       const counts: number[] = [];
@@ -35,5 +40,5 @@ test("what a quick search clears in random clusters does not break in the usual 
       if ((counts[1] ?? 0) < usual.distinct) smaller++;
     }
   });
-  await assertUntilEnough(agree, 40, (samples) => expect(smaller).toBeGreaterThanOrEqual(samples));
+  await assertUntilEnough(agree, 40, (samples) => expect(smaller).toBeGreaterThanOrEqual(15 * samples));
 });
