@@ -49,6 +49,11 @@ const REQUESTS: readonly (readonly [string, "Range" | "Txn", object])[] = [
   ["an older revision", "Range", { ...all, revision: 31 }],
   ["a filter", "Range", { ...all, min_mod_revision: 14 }],
   [
+    "single keys",
+    "Txn",
+    { success: [...KEYS, "missing"].map((key) => ({ request_range: { key: Buffer.from(key) } })) },
+  ],
+  [
     "transactions",
     "Txn",
     {

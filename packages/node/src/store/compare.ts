@@ -1,8 +1,7 @@
 /** The conditions of a transaction. */
 
 import { byKey, compareBytes, compareLeaseIds } from "./orders.ts";
-import { Pace } from "./slices.ts";
-import type { Slices } from "./slices.ts";
+import type { Pace, Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import type { Compare, KeyValue } from "./types.ts";
 import { versionsIn } from "./versions.ts";
@@ -11,13 +10,12 @@ import { versionsIn } from "./versions.ts";
 const MISSING: KeyValue = { key: "", value: "", createRevision: 0, modRevision: 0, version: 0, lease: "0" };
 
 /** Whether all keys of the range satisfy the condition. A range without keys counts as one missing key. */
-export function* holds(state: StoreState, condition: Compare): Slices<boolean> {
+export function* holds(state: StoreState, condition: Compare, pace: Pace): Slices<boolean> {
   let isMissing = true;
-  const pace = new Pace();
   for (const { kv } of versionsIn(state, condition, 0)) {
+    if (pace.onRead(byKey.bytesOf(kv), 0) !== null) yield;
     if (!satisfies(condition, kv)) return false;
     isMissing = false;
-    if (pace.onRead(byKey.bytesOf(kv), 0) !== null) yield;
   }
   // An empty value is a value, unlike that of a missing key.
   return !isMissing || (condition.target !== "value" && satisfies(condition, MISSING));

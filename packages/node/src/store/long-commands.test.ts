@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { SLICE_KEYS } from "./slices.ts";
 import { workOut } from "./long-commands.ts";
 import { after, run } from "./testing/run.ts";
-import { del, put, txn } from "./testing/requests.ts";
+import { del, get, ifVersion, put, txn } from "./testing/requests.ts";
 
 const KEYS = 10 * SLICE_KEYS;
 const grant = { type: "leaseGrant", id: "7", ttl: 60 } as const;
@@ -19,4 +19,37 @@ test.each([
   ["the expiry of such a lease", lessorKnown, { type: "leaseExpire", id: "7", term: 3, grant: 1 } as const],
 ])("%s", (_what, before, command) => {
   expect([...workOut(before, command)].length).toBeGreaterThanOrEqual(KEYS / SLICE_KEYS - 1);
+});
+
+const LARGE_BYTES = 100_000;
+const { state: mixed } = run(
+  state,
+  ...Array.from({ length: 60 }, (_, at) => put(`large/${at}`, "v".repeat(LARGE_BYTES))),
+);
+const each = <T>(count: number, make: (at: number) => T): T[] => Array.from({ length: count }, (_, at) => make(at));
+
+test.each([
+  ["reads of single keys", txn(each(KEYS, (at) => get(`key/${at}`)))],
+  ["reads of large values", txn(each(60, (at) => get(`large/${at}`)))],
+  ["short ranges", txn(each(50, () => get("key/", "key0", { limit: 100 })))],
+  ["ranges of one large value", txn(each(60, () => get("large/7", "large/8", { limit: 1 })))],
+  [
+    "conditions",
+    txn(
+      [],
+      [],
+      each(60, (at) => ifVersion(`large/${at}`, 1)),
+    ),
+  ],
+  ["conditions that fail", txn(each(60, (at) => txn([], [], [ifVersion(`large/${at}`, 2)])))],
+  ["puts", txn(each(KEYS, (at) => put(`new/${at}`, "v")))],
+  ["puts that replace large values", txn(each(60, (at) => put(`large/${at}`, "v")))],
+  ["deletions of large values", txn(each(60, (at) => del(`large/${at}`)))],
+])("a transaction with many %s", (_what, command) => {
+  expect([...workOut(mixed, command)].length).toBeGreaterThanOrEqual(9);
+});
+
+test("a transaction tells how much it keeps, also of single keys", () => {
+  const kept = [...workOut(mixed, txn(each(60, (at) => get(`large/${at}`))))];
+  expect(kept.reduce((sum: number, bytes) => sum + (bytes ?? 0), 0) / LARGE_BYTES).toBeCloseTo(60, 0);
 });

@@ -27,7 +27,7 @@ export function* rangeInSlices(state: StoreState, op: RangeOp): Slices<RangeAnsw
   const error = revisionFault(state, op.revision);
   if (error !== null) return { ok: false, error, revision };
   // The newest revision is read faster if it is not looked for among older ones.
-  const value = yield* rangeIn(state, op.revision === revision ? { ...op, revision: 0 } : op);
+  const value = yield* rangeIn(state, op.revision === revision ? { ...op, revision: 0 } : op, new Pace());
   return { ok: true, value, revision };
 }
 
@@ -38,9 +38,9 @@ export function revisionFault({ revision, compacted }: StoreState, at: number): 
 }
 
 /** The keys of a range at a readable revision. Only those of the answer are in memory at the same time. */
-export function* rangeIn(state: StoreState, op: RangeOp): Slices<RangeResult> {
+export function* rangeIn(state: StoreState, op: RangeOp, pace: Pace): Slices<RangeResult> {
   if (op.countOnly) return { type: "range", kvs: [], more: false, count: yield* countAt(state, op, op.revision) };
-  const { found, count } = op.rangeEnd === "" ? foundKey(state, op) : yield* foundKeys(state, op);
+  const { found, count } = yield* op.rangeEnd === "" ? foundKey(state, op, pace) : foundKeys(state, op, pace);
   const kvs = op.limit > 0 && found.length > op.limit ? found.slice(0, op.limit) : found;
   return { type: "range", kvs: answered(op, kvs), more: kvs.length < found.length, count };
 }
@@ -48,41 +48,43 @@ export function* rangeIn(state: StoreState, op: RangeOp): Slices<RangeResult> {
 /** The keys of the answer, and one more if there are more than the limit. `count` is the number of keys in the range. */
 type Found = { readonly found: readonly KeyValue[]; readonly count: number };
 
-function foundKey(state: StoreState, op: RangeOp): Found {
+function* foundKey(state: StoreState, op: RangeOp, pace: Pace): Slices<Found> {
   const kv = op.revision <= 0 ? keyOf(state, op.key) : keyAt(state, op.key, op.revision);
   if (kv === null) return { found: [], count: 0 };
-  return { found: passes(op, kv) ? [needsValue(op) ? kv : withoutValue(kv)] : [], count: 1 };
+  const kept = passes(op, kv) ? (needsValue(op) ? kv : withoutValue(kv)) : null;
+  const sum = pace.onRead(byKey.bytesOf(kv), kept === null ? 0 : byKey.bytesOf(kept));
+  if (sum !== null) yield sum;
+  return { found: kept === null ? [] : [kept], count: 1 };
 }
 
-function* foundKeys(state: StoreState, op: RangeOp): Slices<Found> {
+function* foundKeys(state: StoreState, op: RangeOp, pace: Pace): Slices<Found> {
   const order = orderOf(op);
-  if (order === null) return yield* firstKeys(state, op);
+  if (order === null) return yield* firstKeys(state, op, pace);
   if (isLimitedFirst(op)) {
-    const { found, count } = yield* firstKeys(state, op);
+    const { found, count } = yield* firstKeys(state, op, pace);
     return { found: found.toSorted(order), count };
   }
   const isBackwards = op.sortTarget === "key" && op.revision <= 0;
   return isBackwards
-    ? yield* firstFound(state, op, versionsBackwards(state, op))
-    : yield* sortedFound(state, op, order);
+    ? yield* firstFound(state, op, versionsBackwards(state, op), pace)
+    : yield* sortedFound(state, op, order, pace);
 }
 
 /** The keys of the answer in the order of keys. */
-function* firstKeys(state: StoreState, op: RangeOp): Slices<Found> {
+function* firstKeys(state: StoreState, op: RangeOp, pace: Pace): Slices<Found> {
   if (op.revision > 0 || op.keysOnly || isFiltered(op))
-    return yield* firstFound(state, op, versionsIn(state, op, op.revision));
+    return yield* firstFound(state, op, versionsIn(state, op, op.revision), pace);
   // Most reads are like this. It is much faster without looking at each key.
   const most = op.limit > 0 ? op.limit + 1 : Infinity;
-  const found = yield* keysNow(state, op, most);
+  const found = yield* keysNow(state, op, pace, most);
   return { found, count: found.length < most ? found.length : countNow(state, op) };
 }
 
 /** The keys of versions that come in the answer's order. */
-function* firstFound(state: StoreState, op: RangeOp, versions: Iterable<Past>): Slices<Found> {
+function* firstFound(state: StoreState, op: RangeOp, versions: Iterable<Past>, pace: Pace): Slices<Found> {
   const most = op.limit > 0 ? op.limit + 1 : Infinity;
   const isWithValue = needsValue(op);
   const found: KeyValue[] = [];
-  const pace = new Pace();
   let count = 0;
   for (const version of versions) {
     let kept = 0;
@@ -101,11 +103,10 @@ function* firstFound(state: StoreState, op: RangeOp, versions: Iterable<Past>): 
   return { found, count };
 }
 
-function* sortedFound(state: StoreState, op: RangeOp, order: KeyOrder): Slices<Found> {
+function* sortedFound(state: StoreState, op: RangeOp, order: KeyOrder, pace: Pace): Slices<Found> {
   const most = op.limit > 0 ? op.limit + 1 : Infinity;
   const isWithValue = needsValue(op);
   const first = new FirstOf(order);
-  const pace = new Pace();
   let count = 0;
   for (const version of versionsIn(state, op, op.revision)) {
     let kept = 0;
@@ -128,18 +129,22 @@ function* sortedFound(state: StoreState, op: RangeOp, order: KeyOrder): Slices<F
 }
 
 /** The current keys of a range, at most so many. */
-export function* keysNow(state: StoreState, range: KeyRange, most: number = Infinity): Slices<readonly KeyValue[]> {
+export function* keysNow(
+  state: StoreState,
+  range: KeyRange,
+  pace: Pace,
+  most: number = Infinity,
+): Slices<readonly KeyValue[]> {
   if (range.rangeEnd === "") {
     const kv = keyOf(state, range.key);
     return kv === null ? [] : [kv];
   }
   const kvs: KeyValue[] = [];
-  const pace = new Pace();
   for (const kv of eachKeyNow(state, range)) {
     kvs.push(kv);
-    if (kvs.length === most) break;
     const read = pace.onRead(byKey.bytesOf(kv));
     if (read !== null) yield read;
+    if (kvs.length === most) break;
   }
   return kvs;
 }

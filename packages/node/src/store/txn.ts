@@ -9,8 +9,9 @@ import type { Draft } from "./keys.ts";
 import { byLease } from "./orders.ts";
 import { keysNow, rangeIn, revisionFault } from "./range.ts";
 import { isMany } from "./reach.ts";
+import { Pace } from "./slices.ts";
 import type { Slices } from "./slices.ts";
-import { failed, isFull } from "./state.ts";
+import { archivedBetween, failed, isFull } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
 import { find } from "./tree/read.ts";
 import type { DeleteRangeOp, OpResult, PutOp, RangeOp, StoreError, StoreOp, TxnOp } from "./types.ts";
@@ -23,7 +24,7 @@ export function onPut(state: StoreState, op: PutOp): Applied {
 }
 
 export function* onDeleteRange(state: StoreState, op: DeleteRangeOp): Slices<Applied> {
-  return concluded(state, yield* writeDeleteRange(draftOf(state), op));
+  return concluded(state, yield* writeDeleteRange(draftOf(state), op, new Pace()));
 }
 
 /**
@@ -33,9 +34,11 @@ export function* onDeleteRange(state: StoreState, op: DeleteRangeOp): Slices<App
 export function* onTxn(state: StoreState, op: TxnOp): Slices<Applied> {
   if (writesTwice(op.success) || writesTwice(op.failure)) return failed(state, "duplicateKey");
   if (isFull(state) && mayPut(op)) return failed(state, "noSpace");
-  const path = yield* pathOf(state, op);
+  // All parts share it, since there can be thousands that are each too short for a pause.
+  const pace = new Pace();
+  const path = yield* pathOf(state, op, pace);
   const error = faultOf(state, path, putFault) ?? faultOf(state, path, rangeFault);
-  return error === null ? concluded(state, yield* writeAll(draftOf(state), path)) : failed(state, error);
+  return error === null ? concluded(state, yield* writeAll(draftOf(state), path, pace)) : failed(state, error);
 }
 
 /** The result of one step of a draft, or why it failed. */
@@ -66,11 +69,11 @@ function isLease({ leases }: StoreState, { lease }: PutOp): boolean {
 type Path = { readonly type: "path"; readonly succeeded: boolean; readonly ops: readonly (SingleOp | Path)[] };
 type SingleOp = Exclude<StoreOp, TxnOp>;
 
-function* pathOf(state: StoreState, { compare, success, failure }: TxnOp): Slices<Path> {
+function* pathOf(state: StoreState, { compare, success, failure }: TxnOp, pace: Pace): Slices<Path> {
   let succeeded = true;
-  for (const condition of compare) succeeded &&= yield* holds(state, condition);
+  for (const condition of compare) succeeded &&= yield* holds(state, condition, pace);
   const ops: (SingleOp | Path)[] = [];
-  for (const op of succeeded ? success : failure) ops.push(op.type === "txn" ? yield* pathOf(state, op) : op);
+  for (const op of succeeded ? success : failure) ops.push(op.type === "txn" ? yield* pathOf(state, op, pace) : op);
   return { type: "path", succeeded, ops };
 }
 
@@ -82,7 +85,7 @@ export type Reads = {
 };
 
 export function* readsOf(state: StoreState, op: TxnOp): Slices<Reads> {
-  return readsIn(yield* pathOf(state, op));
+  return readsIn(yield* pathOf(state, op, new Pace()));
 }
 
 function readsIn({ succeeded, ops }: Path): Reads {
@@ -115,26 +118,29 @@ function rangeFault(state: StoreState, op: SingleOp): StoreError | null {
   return op.type === "range" ? revisionFault(state, op.revision) : null;
 }
 
-function* writeAll(draft: Draft, { succeeded, ops }: Path): Slices<Written> {
+function* writeAll(draft: Draft, { succeeded, ops }: Path, pace: Pace): Slices<Written> {
   let last = draft;
   const responses: OpResult[] = [];
   for (const op of ops) {
-    const written: Written = op.type === "path" ? yield* writeAll(last, op) : yield* write(last, op);
+    const written: Written = op.type === "path" ? yield* writeAll(last, op, pace) : yield* write(last, op, pace);
     if (!written.ok) return written;
+    // A change reads the values that it replaces.
+    const sum = pace.onRead(op.type === "path" ? 0 : archivedBetween(last.state, written.draft.state), 0);
+    if (sum !== null) yield sum;
     last = written.draft;
     responses.push(written.value);
   }
   return { ok: true, draft: last, value: { type: "txn", succeeded, responses } };
 }
 
-function* write(draft: Draft, op: SingleOp): Slices<Written> {
+function* write(draft: Draft, op: SingleOp, pace: Pace): Slices<Written> {
   switch (op.type) {
     case "range":
-      return { ok: true, draft, value: yield* rangeIn(draft.state, op) };
+      return { ok: true, draft, value: yield* rangeIn(draft.state, op, pace) };
     case "put":
       return writePut(draft, op);
     case "deleteRange":
-      return yield* writeDeleteRange(draft, op);
+      return yield* writeDeleteRange(draft, op, pace);
   }
 }
 
@@ -151,13 +157,13 @@ function writePut(draft: Draft, { key, value, lease, prevKv, ignoreValue, ignore
   return { ok: true, draft: putKey(draft, before, kv), value: value_ };
 }
 
-function* writeDeleteRange(draft: Draft, op: DeleteRangeOp): Slices<Written> {
+function* writeDeleteRange(draft: Draft, op: DeleteRangeOp, pace: Pace): Slices<Written> {
   if (isMany(draft.state, op)) {
     const deleted = countNow(draft.state, op);
-    const prevKvs = op.prevKv ? yield* keysNow(draft.state, op) : [];
+    const prevKvs = op.prevKv ? yield* keysNow(draft.state, op, pace) : [];
     return { ok: true, draft: yield* deleteMany(draft, op), value: { type: "deleteRange", deleted, prevKvs } };
   }
-  const kvs = yield* keysNow(draft.state, op);
+  const kvs = yield* keysNow(draft.state, op, pace);
   const after = yield* deleteAll(draft, kvs);
   return { ok: true, draft: after, value: { type: "deleteRange", deleted: kvs.length, prevKvs: op.prevKv ? kvs : [] } };
 }
