@@ -1,5 +1,6 @@
 /** A call's messages and status as JSON, in the form of etcd's gateway. */
 
+import { Queue } from "../../queue.ts";
 import { CODE, StatusError } from "../status.ts";
 import type { Code, Status } from "../status.ts";
 import type { ArrivalRoom } from "../transport/arrival-room.ts";
@@ -43,7 +44,7 @@ export class JsonExchange implements Exchange, StreamListener {
   #isInvalid = false;
   #longAnswer: LongAnswer | null = null;
   /** Responses that the client has not taken. They become JSON only then. */
-  #queue: Iterator<Buffer, void>[] = [];
+  readonly #queue = new Queue<Iterator<Buffer, void>>();
   #isFull = false;
   #isEnding = false;
 
@@ -98,7 +99,7 @@ export class JsonExchange implements Exchange, StreamListener {
 
   closed(): void {
     this.ignoreRest();
-    this.#queue = [];
+    this.#queue.clear();
     this.#longAnswer?.resume();
     this.listener?.closed();
   }
@@ -143,7 +144,7 @@ export class JsonExchange implements Exchange, StreamListener {
   send(message: Message): boolean {
     if (this.#request.isClosed) return true;
     if (!this.#request.isResponded) this.#begin(200);
-    this.#queue.push(this.#line(message));
+    this.#queue.add(this.#line(message));
     this.#pump();
     return !this.#isFull;
   }
@@ -154,7 +155,7 @@ export class JsonExchange implements Exchange, StreamListener {
       return answer(this.#request, isStream ? streamErrorAnswer(status) : errorAnswer(status), this.#fields);
     }
     if (!this.#request.isResponded) this.#begin(200);
-    if (status.code !== CODE.ok) this.#queue.push([Buffer.from(streamErrorAnswer(status).body)].values());
+    if (status.code !== CODE.ok) this.#queue.add([Buffer.from(streamErrorAnswer(status).body)].values());
     this.#isEnding = true;
     this.#pump();
   }
@@ -188,13 +189,13 @@ export class JsonExchange implements Exchange, StreamListener {
   /** Sends what waits, until the client has to read first. */
   #pump(): void {
     while (!this.#isFull) {
-      const [first] = this.#queue;
+      const { first } = this.#queue;
       if (first === undefined) break;
       const { done, value } = first.next();
-      if (done === true) this.#queue.shift();
+      if (done === true) this.#queue.take();
       else this.#isFull = value.length > 0 && !this.#request.send(value);
     }
-    if (!this.#isEnding || this.#queue.length > 0) return;
+    if (!this.#isEnding || !this.#queue.isEmpty) return;
     this.#isEnding = false;
     this.#request.end();
   }

@@ -1,5 +1,6 @@
 /** A call with any number of requests and responses. */
 
+import { Queue } from "../../queue.ts";
 import { statusOf } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
@@ -33,9 +34,7 @@ export class StreamCall implements ServerStream {
   readonly #onEnd: (code: Code) => void;
   readonly #handler: StreamHandler | null;
   /** Messages that the handler has not received yet. */
-  #waiting: Uint8Array[] = [];
-  /** The same for those that came before them, the next one last. */
-  #earlier: Uint8Array[] = [];
+  readonly #waiting = new Queue<Uint8Array>();
   #isHandling = false;
   #isPaused = false;
   #isEnded = false;
@@ -56,7 +55,7 @@ export class StreamCall implements ServerStream {
     exchange.listener = {
       message: (bytes) => {
         if (this.#isOver) return;
-        this.#waiting.push(bytes);
+        this.#waiting.add(bytes);
         this.#next();
       },
       invalid: (error) => this.finish(statusOf(error)),
@@ -82,8 +81,7 @@ export class StreamCall implements ServerStream {
   finish(status: Status): void {
     if (!this.#end(status.code)) return;
     // Later messages are ignored.
-    this.#waiting = [];
-    this.#earlier = [];
+    this.#waiting.clear();
     this.#exchange.ignoreRest();
     this.#exchange.finish(status);
   }
@@ -117,8 +115,7 @@ export class StreamCall implements ServerStream {
     const handler = this.#handler;
     if (handler === null || this.#isHandling) return;
     while (!this.#isOver) {
-      if (this.#earlier.length === 0) [this.#earlier, this.#waiting] = [this.#waiting.reverse(), this.#earlier];
-      const message = this.#earlier.pop();
+      const message = this.#waiting.take();
       if (message === undefined) return this.#onAllHandled(handler);
       let taken: void | Promise<void>;
       try {

@@ -1,5 +1,6 @@
 /** One stream of a connection: a request and its response. RFC 9113, sections 5 and 8.1. */
 
+import { Queue } from "../../../queue.ts";
 import { ConnectionError, ERROR, FLAG, FRAME_BYTES_MAX, HEAD_BYTES, TYPE } from "./framing.ts";
 import { WINDOW_BYTES_MAX, frameOf, numberFrame, writeHead } from "./framing.ts";
 import type { ErrorCode } from "./framing.ts";
@@ -37,7 +38,7 @@ export class Stream {
   readonly #host: StreamHost;
   #sendWindow: number;
   /** The data to send, the oldest first, and how much of the first piece has been sent. */
-  #queue: Buffer[] = [];
+  readonly #queue = new Queue<Buffer>();
   #sent = 0;
   #queuedBytes = 0;
   #isDrainDue = false;
@@ -118,7 +119,7 @@ export class Stream {
   /** Sends data after the headers. Returns false if the sender should pause until `drained`. */
   send(data: Buffer): boolean {
     if (this.#isClosed) return true;
-    this.#queue.push(data);
+    this.#queue.add(data);
     this.#queuedBytes += data.length;
     this.pump();
     if (this.#queuedBytes < QUEUE_BYTES_MAX) return true;
@@ -142,7 +143,7 @@ export class Stream {
   /** Sends as much waiting data as the windows allow. */
   pump(): void {
     if (this.#isClosed) return;
-    while (this.#queue.length > 0) {
+    while (!this.#queue.isEmpty) {
       if (this.#host.isFull || this.#host.sendWindow <= 0) return this.#host.wait(this);
       if (this.#sendWindow <= 0) return;
       this.#sendPiece();
@@ -158,7 +159,7 @@ export class Stream {
   }
 
   #sendPiece(): void {
-    const [first] = this.#queue;
+    const { first } = this.#queue;
     if (first === undefined) return;
     const room = Math.min(FRAME_BYTES_MAX, this.#sendWindow, this.#host.sendWindow);
     const piece = first.subarray(this.#sent, this.#sent + room);
@@ -169,7 +170,7 @@ export class Stream {
     this.#sent += piece.length;
     if (this.#sent < first.length) return;
     this.#sent = 0;
-    this.#queue.shift();
+    this.#queue.take();
   }
 
   // --- the request
@@ -237,7 +238,7 @@ export class Stream {
   #close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
-    this.#queue = [];
+    this.#queue.clear();
     this.#host.consumed(this.#held);
     this.#held = 0;
     this.#host.closed(this);
