@@ -9,7 +9,7 @@ import { errorText } from "@quorate/core/words";
 import { Connection } from "./grpc.ts";
 import { OtherClient } from "./other-client.ts";
 import { progressOf, say } from "./progress.ts";
-import { compact, deleteRange, get, grantLease, leases, put, putAll, rangeOfAll } from "./requests.ts";
+import { compact, deleteRange, get, grantLease, leases, put, putAll, range, rangeOfAll } from "./requests.ts";
 import { revisionIn, snapshot } from "./requests.ts";
 import type { Call } from "./requests.ts";
 import { Servers } from "./servers.ts";
@@ -56,6 +56,13 @@ function putAllOf({ keys, valueBytes }: Data, count: number, step: number): (ser
 const JOBS: readonly Job[] = [
   { name: "put all, one by one", run: (servers, data) => putAllOf(data, data.keys, 1)(servers) },
   { name: "read all at once", run: ({ endpoints }) => once(endpoints, rangeOfAll()) },
+  {
+    name: "100 clients read a hundredth each",
+    run: ({ endpoints }, { keys }) => {
+      const startOf = (number: number): string => keyOf(Math.floor((number * keys) / CLIENTS));
+      return callAll(endpoints, CLIENTS, "reads", (number) => range(startOf(number), startOf(number + 1)));
+    },
+  },
   { name: "save a snapshot", run: ({ endpoints }) => once(endpoints, snapshot()) },
   {
     name: "read a tenth, here and there",

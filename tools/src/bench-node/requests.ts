@@ -33,6 +33,10 @@ export function rangeOfAll(): Call {
   return encoded("KV", "Range", { key: Buffer.alloc(1), range_end: Buffer.alloc(1) });
 }
 
+export function range(from: string, end: string): Call {
+  return encoded("KV", "Range", { key: Buffer.from(from), range_end: Buffer.from(end) });
+}
+
 export function deleteRange(from: string, end: string): Call {
   return encoded("KV", "DeleteRange", { key: Buffer.from(from), range_end: Buffer.from(end) });
 }

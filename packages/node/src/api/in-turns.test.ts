@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Slices } from "../store/index.ts";
-import { inTurns, TURN_MS } from "./in-turns.ts";
+import { inTurns } from "./in-turns.ts";
+import { TURN_MS } from "./time-slices.ts";
 
 test("work ends once its client is gone", async () => {
   let slices = 0;

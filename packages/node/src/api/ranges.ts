@@ -3,6 +3,7 @@
 import {
   countNow,
   eachKeyNow,
+  isShortRead,
   isSorted,
   keysInParts,
   leastBytesOf,
@@ -17,7 +18,7 @@ import { encoder } from "./codec.ts";
 import { rangeResponse } from "./convert.ts";
 import { fail, STORE_ERRORS } from "./errors.ts";
 import { HeldRevision } from "./held-revision.ts";
-import { inTurns } from "./in-turns.ts";
+import { beginRead, inTurns } from "./in-turns.ts";
 import type { TurnOptions } from "./in-turns.ts";
 import { bytesOfKeyValue, encodedKeyValues, encodeSome } from "./key-values.ts";
 import { longMessage } from "./long-message.ts";
@@ -40,6 +41,7 @@ export async function readRange(
   op: RangeOp,
   client: UnaryContext,
 ): Promise<RangeResponse | Encoded> {
+  if (!isShortRead(member.backend.store(), op)) await beginRead(client);
   const store = member.backend.store();
   try {
     return await wholeAnswer(member, store, op, client);
@@ -84,7 +86,7 @@ async function encodedAfterwards(
   const outcome = await inTurns(rangeInSlices(store, op), turns);
   if (!outcome.ok) return fail(STORE_ERRORS[outcome.error]);
   const header = member.header(outcome.revision);
-  return await responseTo(outcome.value, header, () => rangeResponse(outcome.value, header));
+  return await responseTo(outcome.value, header, () => rangeResponse(outcome.value, header), inTurns);
 }
 
 /**

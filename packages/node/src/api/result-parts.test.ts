@@ -3,19 +3,23 @@ import { whole } from "../store/slices.ts";
 import type { OpResult } from "../store/types.ts";
 import { rangeResponse } from "./convert.ts";
 import { loadDefinition } from "./definition.ts";
+import { inTurns } from "./in-turns.ts";
 import { Encoded } from "./methods.ts";
 import { collected, responseTo } from "./result-parts.ts";
 
 const header = { revision: 7 };
 
-/** The number of pieces of an answer with 1,000 keys of this size, and the keys in it. */
-async function answerOf(valueBytes: number): Promise<{ readonly pieces: number; readonly keys: unknown }> {
+/** The number of pieces of an answer with keys of this size, and the keys in it. */
+async function answerOf(
+  valueBytes: number,
+  count = 1_000,
+): Promise<{ readonly pieces: number; readonly keys: unknown }> {
   const value = "v".repeat(valueBytes);
-  const kvs = Array.from({ length: 1_000 }, (_, at) => {
+  const kvs = Array.from({ length: count }, (_, at) => {
     return { key: `key ${at}`, value, createRevision: 2, modRevision: at + 2, version: 1, lease: "0" };
   });
-  const result = { type: "range", kvs, more: false, count: 1_000 } satisfies OpResult;
-  const response = await responseTo(result, header, () => rangeResponse(result, header));
+  const result = { type: "range", kvs, more: false, count } satisfies OpResult;
+  const response = await responseTo(result, header, () => rangeResponse(result, header), inTurns);
   if (!(response instanceof Encoded) || !Array.isArray(response.answer)) return { pieces: 0, keys: null };
   const { answer } = response;
   const read = loadDefinition().KV["Range"]?.responseDeserialize(Buffer.concat(answer));
@@ -27,6 +31,11 @@ test("a large answer is one block of memory, so that the system gets it back", a
   const keys = { header: { revision: "7" }, kvs: { length: 1_000, 999: last }, count: "1000" };
   expect(await answerOf(100)).toMatchObject({ pieces: 3, keys });
   expect(await answerOf(40_000)).toMatchObject({ pieces: 1, keys });
+});
+
+test("a few large values are encoded in pieces too", async () => {
+  expect(await answerOf(300_000, 3)).toMatchObject({ pieces: 0 });
+  expect(await answerOf(300_000, 10)).toMatchObject({ pieces: 11, keys: { kvs: { length: 10 } } });
 });
 
 const MEBIBYTE = 1024 ** 2;

@@ -1,10 +1,9 @@
-/** Results with many keys, encoded in as many turns as that takes. */
+/** Results with many or large keys, encoded in as many turns as that takes. */
 
-import type { OpResult } from "../store/types.ts";
+import type { KeyValue, OpResult } from "../store/types.ts";
 import { encoder } from "./codec.ts";
 import { deleteRangeResponse, putResponse, rangeResponse, txnResponse } from "./convert.ts";
 import { InnerHeaders } from "./inner-headers.ts";
-import { inTurns } from "./in-turns.ts";
 import { bytesOfKeyValues, encodedKeyValues } from "./key-values.ts";
 import type { Slices } from "../store/index.ts";
 import { fieldOf, joined, partOf } from "./message-parts.ts";
@@ -12,8 +11,8 @@ import type { Part } from "./message-parts.ts";
 import type { DeleteRangeResponse, PutResponse, RangeResponse, ResponseHeader, TxnResponse } from "./messages.ts";
 import { Encoded } from "./methods.ts";
 
-/** From this number of keys on, they are encoded in several turns. */
-const MANY_KEYS = 500;
+/** From this number of keys on, or this size, they are encoded in several turns. */
+const [MANY_KEYS, MANY_BYTES] = [500, 2 * 1024 * 1024];
 
 /**
  * A larger answer is one block of memory. The C library returns such a block to the system as soon as it is released, but keeps the
@@ -36,42 +35,58 @@ const encodePut = encoder<PutResponse>("etcdserverpb.PutResponse");
 const encodeDeleteRange = encoder<DeleteRangeResponse>("etcdserverpb.DeleteRangeResponse");
 const encodeTxn = encoder<TxnResponse>("etcdserverpb.TxnResponse");
 
-/** The response with a result: the message, or its encoding if there are many keys. */
+/** Runs long work over several turns: see `in-turns.ts`. */
+type Run = <T>(slices: Slices<T>) => Promise<T>;
+
+/** The response with a result: the message, or its encoding if that is long. */
 export async function responseTo<Response>(
   result: OpResult,
   header: ResponseHeader,
   messageOf: () => Response,
+  run: Run,
 ): Promise<Response | Encoded> {
-  if (keysIn(result) < MANY_KEYS) return messageOf();
-  const { bytes, pieces } = await resultPart(result, header);
-  return new Encoded(await inTurns(collected(pieces(), bytes)));
+  if (workOf(result) < 1) return messageOf();
+  const { bytes, pieces } = await resultPart(result, header, run);
+  return new Encoded(await run(collected(pieces(), bytes)));
 }
 
-function keysIn(result: OpResult): number {
+/** The work of encoding a result, as a share of the most that is done at once. */
+function workOf(result: OpResult): number {
   switch (result.type) {
     case "range":
-      return result.kvs.length;
+      return workOfKeys(result.kvs);
     case "put":
-      return 1;
+      return result.prevKv === null ? 1 / MANY_KEYS : workOfKeys([result.prevKv]);
     case "deleteRange":
-      return result.prevKvs.length;
+      return workOfKeys(result.prevKvs);
     case "txn":
-      return result.responses.reduce((sum, response) => sum + keysIn(response), 0);
+      return result.responses.reduce((sum, response) => sum + workOf(response), 0);
   }
 }
 
+function workOfKeys(kvs: readonly KeyValue[]): number {
+  if (kvs.length >= MANY_KEYS) return 1;
+  const bytes = kvs.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+  return Math.max(kvs.length / MANY_KEYS, bytes / MANY_BYTES);
+}
+
 /** The response to an operation. @param within the headers of the transaction that it belongs to, if it does */
-async function resultPart(result: OpResult, header: ResponseHeader, within: InnerHeaders | null = null): Promise<Part> {
+async function resultPart(
+  result: OpResult,
+  header: ResponseHeader,
+  run: Run,
+  within: InnerHeaders | null = null,
+): Promise<Part> {
   switch (result.type) {
     case "range": {
-      const bytes = await inTurns(bytesOfKeyValues(result.kvs));
+      const bytes = await run(bytesOfKeyValues(result.kvs));
       const rest = partOf(encodeRange(rangeResponse({ ...result, kvs: [] }, header)));
       return joined([rest, { bytes, pieces: () => encodedKeyValues(result.kvs) }]);
     }
     case "put":
       return partOf(encodePut(putResponse(result, header)));
     case "deleteRange": {
-      const bytes = await inTurns(bytesOfKeyValues(result.prevKvs));
+      const bytes = await run(bytesOfKeyValues(result.prevKvs));
       const rest = partOf(encodeDeleteRange(deleteRangeResponse({ ...result, prevKvs: [] }, header)));
       return joined([rest, { bytes, pieces: () => encodedKeyValues(result.prevKvs, PREV_KVS) }]);
     }
@@ -79,7 +94,7 @@ async function resultPart(result: OpResult, header: ResponseHeader, within: Inne
       const parts: Part[] = [];
       const inner = within ?? new InnerHeaders(result.responses, header.revision);
       for (const response of result.responses) {
-        const part = await resultPart(response, inner.next(response), inner);
+        const part = await resultPart(response, inner.next(response), run, inner);
         parts.push(fieldOf(RESPONSE_FIELDS[response.type], part));
       }
       return txnPart(result.succeeded, parts, header);

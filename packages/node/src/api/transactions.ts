@@ -1,13 +1,13 @@
 /** Transactions that only read. */
 
-import { readsOf, storeMachine, workOut } from "../store/index.ts";
+import { isShortRead, readsOf, storeMachine, workOut } from "../store/index.ts";
 import type { Reads, StoreState } from "../store/index.ts";
 import type { TxnOp } from "../store/types.ts";
 import { NoRoomError } from "./answer-room.ts";
 import { txnResponse } from "./convert.ts";
 import { HeldRevision } from "./held-revision.ts";
 import { NO_REVISION } from "./inner-headers.ts";
-import { inTurns } from "./in-turns.ts";
+import { beginRead, inTurns } from "./in-turns.ts";
 import { longMessage } from "./long-message.ts";
 import { done, resultOf } from "./member.ts";
 import type { ApiMember } from "./member.ts";
@@ -21,6 +21,7 @@ import type { UnaryContext } from "./transport/transport.ts";
 
 /** Carries out a transaction without changes on the newest store. */
 export async function readTxn(member: ApiMember, op: TxnOp, client: UnaryContext): Promise<TxnResponse | Encoded> {
+  if (!isShortRead(member.backend.store(), op)) await beginRead(client);
   const store = member.backend.store();
   try {
     return await wholeAnswer(member, store, op, client);
@@ -45,7 +46,7 @@ async function wholeAnswer(
     await inTurns(workOut(store, op), { onRead: room.take, client });
     const { value, revision } = done(storeMachine.apply(store, op, 0).result);
     const [result, header] = [resultOf(value, "txn"), member.header(revision)];
-    const response = await responseTo(result, header, () => txnResponse(result, header));
+    const response = await responseTo(result, header, () => txnResponse(result, header), inTurns);
     room.releaseAfter(client);
     return response;
   } catch (error) {

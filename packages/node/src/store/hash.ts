@@ -4,6 +4,8 @@ import { crc32 } from "node:zlib";
 import { pastsFrom } from "./deletions.ts";
 import { byKey } from "./orders.ts";
 import type { Past } from "./orders.ts";
+import { whole } from "./slices.ts";
+import type { Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import { entriesFrom } from "./tree/read.ts";
 
@@ -19,14 +21,11 @@ const SLICE_BYTES = 1024 * 1024;
  * have applied more. The caller has to refuse revisions that can't be read.
  */
 export function hashKv(state: StoreState, revision: number): KvHash {
-  const slices = hashKvInSlices(state, revision);
-  let slice = slices.next();
-  while (slice.done !== true) slice = slices.next();
-  return slice.value;
+  return whole(hashKvInSlices(state, revision));
 }
 
 /** The same in slices, between which the caller can do other work: a large store takes seconds. */
-export function* hashKvInSlices(state: StoreState, revision: number): Generator<void, KvHash> {
+export function* hashKvInSlices(state: StoreState, revision: number): Slices<KvHash> {
   const last = revision <= 0 ? state.revision : revision;
   let hash = 0;
   let versions = 0;

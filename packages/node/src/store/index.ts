@@ -7,6 +7,7 @@ export type { Events } from "./events.ts";
 export { hashKv, hashKvInSlices } from "./hash.ts";
 export type { KvHash } from "./hash.ts";
 export { indexSizeOf } from "./index-size.ts";
+export { keyOf } from "./keys.ts";
 export { workOut } from "./long-commands.ts";
 export { storeMachine } from "./machine.ts";
 export { isSorted, keysInParts, surveyOf } from "./long-range.ts";
@@ -16,8 +17,9 @@ export { withMembers } from "./members.ts";
 export { isCrowdedFor, leastBytesOf, reachAtWorst, reachOf } from "./reach.ts";
 export { passWorkOf, scansIn, scanWorkOf } from "./scans.ts";
 export { receivedChunk, sentChunk } from "./sent-chunks.ts";
+export { isShortRead } from "./short-read.ts";
 export { contentOf, pageOf, pagesOf, withChunksOf } from "./snapshot.ts";
-export { alarmsOf, compactedOf, keyCountOf, leaseGrantOf, leaseOf, leasesOf, leaseTtlOf } from "./state.ts";
+export { alarmsOf, compactedOf, keyCountOf, keysFrom, leaseGrantOf, leaseOf, leasesOf, leaseTtlOf } from "./state.ts";
 export {
   archivedBetween,
   changesBetween,
@@ -29,7 +31,7 @@ export {
   revisionOf,
   sizeOf,
 } from "./state.ts";
-export { Pace } from "./slices.ts";
+export { Pace, whole } from "./slices.ts";
 export type { Slices } from "./slices.ts";
 export type { StoreState } from "./state.ts";
 export { readsOf } from "./txn.ts";

@@ -58,7 +58,7 @@ function isScan(op: RangeOp): boolean {
 }
 
 /** Whether a read looks at no more keys than it returns, besides those that it has to count. */
-function endsEarly(op: RangeOp): boolean {
+export function endsEarly(op: RangeOp): boolean {
   if (op.countOnly || isLimitedFirst(op)) return true;
   const isInOrder = orderOf(op) === null || (op.sortTarget === "key" && op.revision <= 0);
   return op.limit > 0 && isInOrder && !isFiltered(op);

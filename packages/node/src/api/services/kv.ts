@@ -3,6 +3,7 @@
 import type { TxnOp } from "../../store/types.ts";
 import { atLeastZero, deleteRangeOpOf, putOpOf, rangeOpOf, txnOpOf } from "../convert.ts";
 import { deleteRangeResponse, putResponse, txnResponse } from "../convert.ts";
+import { inOwnTurns } from "../in-turns.ts";
 import { numberOf } from "../int64.ts";
 import { resultOf } from "../member.ts";
 import type { ApiMember } from "../member.ts";
@@ -44,7 +45,7 @@ export function kvMethods(member: ApiMember): readonly NamedMethod[] {
         checkRange(op);
         const { value, revision } = await member.propose(through(sessionOf(context), op), size);
         const [result, header] = [resultOf(value, "deleteRange"), member.header(revision)];
-        return await responseTo(result, header, () => deleteRangeResponse(result, header));
+        return await responseTo(result, header, () => deleteRangeResponse(result, header), inOwnTurns);
       },
     ),
 
@@ -58,7 +59,7 @@ export function kvMethods(member: ApiMember): readonly NamedMethod[] {
       }
       const { value, revision } = await member.propose(through(sessionOf(context), op), size);
       const [result, header] = [resultOf(value, "txn"), member.header(revision)];
-      return await responseTo(result, header, () => txnResponse(result, header));
+      return await responseTo(result, header, () => txnResponse(result, header), inOwnTurns);
     }),
 
     voterUnary<CompactionRequest, HeaderResponse>(

@@ -1,13 +1,12 @@
 /** The service Lease. */
 
-import { bufferOf } from "../../server/backend.ts";
-import { leaseOf } from "../../store/index.ts";
+import { leaseTtlOf } from "../../store/index.ts";
 import { grantableLeaseIdOf } from "../convert.ts";
 import { REQUEST_ERRORS, STORE_ERRORS, fail } from "../errors.ts";
-import { inTurns } from "../in-turns.ts";
+import { beginRead, inTurns } from "../in-turns.ts";
 import { leaseIdOf, leaseIdToInt64, numberOf } from "../int64.ts";
 import { isPositive, randomLeaseId } from "../lease-ids.ts";
-import { leaseList } from "../lease-list.ts";
+import { leaseList, leaseWithKeys } from "../lease-lists.ts";
 import type { ApiMember } from "../member.ts";
 import type { HeaderResponse, LeaseGrantRequest, LeaseGrantResponse } from "../messages.ts";
 import type { LeaseLeasesResponse, LeaseRequest, LeaseTimeToLiveRequest } from "../messages.ts";
@@ -59,21 +58,22 @@ export function leaseMethods(member: ApiMember): readonly NamedMethod[] {
     voterUnary<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse>(
       member,
       { service, method: "LeaseTimeToLive" },
-      async ({ ID, keys }) => {
+      async ({ ID, keys }, _, client) => {
         const id = leaseIdOf(ID);
         const life = isPositive(id) ? await backend.leaseLife(id) : null;
         // The leader's answer reflects its applied state, so the keys must be at least as new.
         await backend.linearize();
-        const lease = life === null ? null : leaseOf(backend.store(), id);
-        if (life === null || lease === null) return { header: member.header(), ID, TTL: -1, grantedTTL: 0, keys: [] };
-        const { ttl, grantedTtl } = life;
-        const itsKeys = keys ? lease.keys.map(bufferOf) : [];
-        return { header: member.header(), ID, TTL: ttl, grantedTTL: grantedTtl, keys: itsKeys };
+        if (keys) await beginRead(client);
+        const [store, unknown] = [backend.store(), { header: member.header(), ID, TTL: -1, grantedTTL: 0, keys: [] }];
+        if (life === null || leaseTtlOf(store, id) === null) return unknown;
+        const response = { ...unknown, TTL: life.ttl, grantedTTL: life.grantedTtl };
+        return keys ? new Encoded(await inTurns(leaseWithKeys(store, id, response), { client })) : response;
       },
     ),
 
     voterUnary<object, LeaseLeasesResponse>(member, { service, method: "LeaseLeases" }, async (_, __, client) => {
       await backend.linearize();
+      await beginRead(client);
       return new Encoded(await inTurns(leaseList(backend.store(), member.header()), { client }));
     }),
   ];

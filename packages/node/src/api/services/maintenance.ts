@@ -1,18 +1,19 @@
 /** The service Maintenance. */
 
-import { setImmediate } from "node:timers/promises";
 import { alarmsOf, compactedOf, hashKvInSlices, revisionOf } from "../../store/index.ts";
 import type { KvHash, StoreState } from "../../store/index.ts";
 import type { AlarmType } from "../../store/types.ts";
 import { apiVersion } from "../../version.ts";
 import { atLeastZero } from "../convert.ts";
 import { MEMBER_FAULTS, REQUEST_ERRORS, STORE_ERRORS, fail } from "../errors.ts";
+import { beginRead, inTurns } from "../in-turns.ts";
 import { hexIdOf, hexIdToInt64, numberOf } from "../int64.ts";
 import type { ApiMember } from "../member.ts";
 import type { AlarmRequest, AlarmResponse, HashKVRequest, HashKVResponse, HashResponse } from "../messages.ts";
 import type { HeaderResponse, MoveLeaderRequest, StatusResponse } from "../messages.ts";
 import { unary, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
+import type { UnaryContext } from "../transport/transport.ts";
 import { snapshotMethod } from "./snapshot.ts";
 
 const service = "Maintenance";
@@ -54,20 +55,20 @@ export function maintenanceMethods(member: ApiMember): readonly NamedMethod[] {
       Promise.resolve({ header: member.header() }),
     ),
 
-    voterUnary<object, HashResponse>(member, { service, method: "Hash" }, async () => {
+    voterUnary<object, HashResponse>(member, { service, method: "Hash" }, async (_, __, client) => {
       const header = member.header();
-      const { hash } = await hashOf(backend.store(), 0);
+      const { hash } = await hashOf(backend.store(), 0, client);
       return { header, hash };
     }),
 
-    voterUnary<HashKVRequest, HashKVResponse>(member, { service, method: "HashKV" }, async (request) => {
+    voterUnary<HashKVRequest, HashKVResponse>(member, { service, method: "HashKV" }, async (request, _, client) => {
       const store = backend.store();
       const asked = atLeastZero(numberOf(request.revision));
       if (asked > revisionOf(store)) fail(STORE_ERRORS.futureRevision);
       if (asked > 0 && asked < compactedOf(store)) fail(STORE_ERRORS.compacted);
       const hashRevision = asked === 0 ? revisionOf(store) : asked;
       const header = member.header();
-      return { header, ...(await hashOf(store, hashRevision)), hashRevision };
+      return { header, ...(await hashOf(store, hashRevision, client)), hashRevision };
     }),
 
     snapshotMethod(member),
@@ -99,14 +100,9 @@ async function alarm(member: ApiMember, request: AlarmRequest, size: number): Pr
 }
 
 /** Other calls run between the slices. Their writes create new stores and don't affect this one. */
-async function hashOf(store: StoreState, revision: number): Promise<KvHash> {
-  const slices = hashKvInSlices(store, revision);
-  let slice = slices.next();
-  while (slice.done !== true) {
-    await setImmediate();
-    slice = slices.next();
-  }
-  return slice.value;
+async function hashOf(store: StoreState, revision: number, client: UnaryContext): Promise<KvHash> {
+  await beginRead(client);
+  return await inTurns(hashKvInSlices(store, revision), { client });
 }
 
 type Raised = { readonly member: string; readonly alarm: AlarmType };

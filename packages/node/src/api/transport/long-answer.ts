@@ -1,7 +1,6 @@
-import { setImmediate as turn } from "node:timers/promises";
-import { TURN_MS } from "../in-turns.ts";
 import { CODE } from "../status.ts";
 import type { Code } from "../status.ts";
+import { hasTime, nextSlice } from "../time-slices.ts";
 import { bufferOver } from "./frames.ts";
 import { ERROR } from "./h2/framing.ts";
 import type { Stream } from "./h2/stream.ts";
@@ -35,15 +34,14 @@ export class LongAnswer {
   /** Sends all pieces, and then the trailers. If that fails, the stream breaks off, since no status can follow a part of a message. */
   async send(trailers: Buffer): Promise<void> {
     const stream = this.#stream;
-    let end = performance.now() + TURN_MS;
+    const { pieces } = this.#message;
+    // Pieces that are ready take nearly no time to send, and until then they take memory.
+    const isReady = Array.isArray(pieces);
     try {
-      for (const piece of this.#message.pieces) {
+      for (const piece of pieces) {
         const hasRoom = piece.length === 0 || stream.send(bufferOver(piece));
         if (!hasRoom && !stream.isClosed && !(await this.#room())) return this.#breakOff(CODE.unavailable);
-        if (performance.now() >= end) {
-          await turn();
-          end = performance.now() + TURN_MS;
-        }
+        if (!isReady && !hasTime()) await nextSlice();
         if (stream.isClosed) return;
       }
     } catch (error) {

@@ -12,8 +12,8 @@
 import type { Backend } from "../../server/backend.ts";
 import { StorageError } from "../../storage/error.ts";
 import { compactedOf, eventsSince, revisionOf } from "../../store/index.ts";
-import type { Events, Slices, StoreState } from "../../store/index.ts";
-import { TURN_MS } from "../in-turns.ts";
+import type { Bytes, Events, Slices, StoreState } from "../../store/index.ts";
+import { TURN_MS } from "../time-slices.ts";
 import { EncodedEvent, Joiner, LatestResponse } from "./responses.ts";
 import type { WatchSession } from "./session.ts";
 import { WatcherIndex, accepts } from "./watcher.ts";

@@ -56,6 +56,25 @@ export function bytesBefore<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K):
   return before;
 }
 
+/** The size of the leaf that has this key, or would have it. It is not read. */
+export function bytesOfLeaf<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): number {
+  let node = tree;
+  while ("children" in node) node = itemAt(node.children, partOf(order, node.firsts, key));
+  return node.bytes;
+}
+
+/** The size of the leaves that have `count` entries from the one with this rank on. They are not read. */
+export function bytesAround<T, K>(tree: Tree<T, K>, first: number, count: number): number {
+  if (first >= tree.count || first + count <= 0) return 0;
+  if (!("children" in tree) || (first <= 0 && first + count >= tree.count)) return tree.bytes;
+  let [before, bytes] = [0, 0];
+  for (const child of tree.children) {
+    bytes += bytesAround(child, first - before, count);
+    before += child.count;
+  }
+  return bytes;
+}
+
 /** The size of the first `count` entries, and of others in the same leaf. */
 export function bytesOfFirst<T, K>(tree: Tree<T, K>, count: number): number {
   let [node, left, bytes] = [tree, count, 0];

@@ -1,0 +1,40 @@
+/** Finds the reads that take about as long as a put. They need not wait behind long ones. */
+
+import { byKey } from "./orders.ts";
+import { endsEarly } from "./scans.ts";
+import type { StoreState } from "./state.ts";
+import { bytesAround, bytesOfLeaf, rank } from "./tree/read.ts";
+import type { KeyRange, StoreOp } from "./types.ts";
+import { countNow } from "./versions.ts";
+
+/** A short read goes through at most so many keys, in leaves of this size together. */
+const [KEYS_MAX, BYTES_MAX] = [32, 96 * 1024];
+
+/** Whether an operation reads only a few small keys, at the newest revision. Costs O(log n) for each of its first parts. */
+export function isShortRead(state: StoreState, op: StoreOp): boolean {
+  return keysLeft(state, op, KEYS_MAX) >= 0;
+}
+
+/** What is left of so many keys after `op`. Negative if it is not short. Both branches of a transaction count. */
+function keysLeft(state: StoreState, op: StoreOp, keys: number): number {
+  if (op.type === "txn") {
+    let left = keys - 1;
+    for (const condition of op.compare) if (left >= 0) left -= keysRead(state, condition, Infinity);
+    for (const one of [...op.success, ...op.failure]) if (left >= 0) left = keysLeft(state, one, left);
+    return left;
+  }
+  if (op.type !== "range" || op.revision > 0) return -1;
+  if (op.countOnly) return keys - 1;
+  if (!endsEarly(op)) return keys - keysRead(state, op, Infinity);
+  return keys - keysRead(state, op, op.limit + 1, op.sortOrder === "descend");
+}
+
+/** The number of keys that are read of a range, from 1 to `most`. Infinity if they are large. */
+function keysRead(state: StoreState, range: KeyRange, most: number, isFromEnd = false): number {
+  const { current } = state;
+  if (range.rangeEnd === "") return bytesOfLeaf(byKey, current, range.key) > BYTES_MAX ? Infinity : 1;
+  const all = countNow(state, range);
+  const count = Math.max(1, Math.min(most, all));
+  const first = rank(byKey, current, range.key) + (isFromEnd ? Math.max(0, all - count) : 0);
+  return bytesAround(current, first, count) > BYTES_MAX ? Infinity : count;
+}
