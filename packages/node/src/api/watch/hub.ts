@@ -40,8 +40,8 @@ class Dispatch {
   /** Those with many events that are not joined yet. */
   #long: Fields[] = [];
   readonly #pieceBytes: number;
+  /** The size of what was read, and of what is to be sent. */
   bytes = 0;
-  events = 0;
 
   constructor(pieceBytes: number) {
     this.#pieceBytes = pieceBytes;
@@ -50,7 +50,7 @@ class Dispatch {
   take({ revision, events }: Events, index: WatcherIndex): void {
     for (const event of events) {
       const encoded = new EncodedEvent(event);
-      this.events += 1;
+      this.bytes += event.kv.value.length + (event.prevKv?.value.length ?? 0);
       index.at(event.kv.key, (watcher) => {
         if (revision >= watcher.next && accepts(watcher, event)) {
           this.#add(watcher, revision, encoded.field(watcher.prevKv));
@@ -296,10 +296,15 @@ export class WatchHub {
     let last = revisionOf(store);
     const from = watchers.reduce((least, { next }) => Math.min(least, next), last + 1);
     const dispatch = new Dispatch(this.#pieceBytes);
-    for (const part of eventsSince(store, from)) {
+    let changes = 0;
+    const isWanted = (key: Bytes): boolean => {
+      changes += 1;
+      return behind.hasAt(key);
+    };
+    for (const part of eventsSince(store, from, isWanted)) {
       dispatch.take(part, behind);
       if (!part.isLast) yield;
-      else if (dispatch.events >= SLICE_EVENTS_MAX || dispatch.bytes >= SLICE_BYTES_MAX) {
+      else if (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= SLICE_BYTES_MAX) {
         last = part.revision;
         break;
       }
