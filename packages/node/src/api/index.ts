@@ -12,6 +12,7 @@ import { answerToProbe } from "../telemetry/probes.ts";
 import type { Spans } from "../telemetry/spans.ts";
 import { apiVersion } from "../version.ts";
 import { spanned } from "./call-spans.ts";
+import { Lines } from "./contenders/lines.ts";
 import { LeaderWatch } from "./leader-watch.ts";
 import { ApiMember, UNREAD_MS } from "./member.ts";
 import type { ApiLimits } from "./member.ts";
@@ -130,6 +131,7 @@ export async function openApiOver(open: OpenTransport, options: ApiOptions): Pro
 }
 
 function methodsOf(member: ApiMember, hub: WatchHub): readonly NamedMethod[] {
+  const lines = new Lines(member, hub);
   const methods = [
     ...kvMethods(member),
     watchMethod(member, hub),
@@ -137,8 +139,8 @@ function methodsOf(member: ApiMember, hub: WatchHub): readonly NamedMethod[] {
     ...clusterMethods(member),
     ...maintenanceMethods(member),
     ...authMethods(member),
-    ...lockMethods(member, hub),
-    ...electionMethods(member, hub),
+    ...lockMethods(member, lines),
+    ...electionMethods(member, lines),
     ...sessionMethods(member),
     ...operatorMethods(member),
   ];

@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { leaseOf } from "../../store/index.ts";
 import { del, put } from "../../store/testing/requests.ts";
 import type { ClientCommand, PutOp } from "../../store/types.ts";
+import { Line } from "../contenders/line.ts";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
 import { ask, lines, open } from "../testing/web.ts";
@@ -11,7 +12,18 @@ import { ERROR, numberFrame, TYPE } from "../transport/h2/framing.ts";
 import { data, headers, RawClient } from "../transport/h2/raw-client.ts";
 
 let served: Served;
+let waiters = 0;
 beforeEach(async () => {
+  const { wait } = Line.prototype; // oxlint-disable-line typescript/unbound-method -- called with its line below
+  const counted = vi.spyOn(Line.prototype, "wait").mockImplementation(function (this: Line, waiter) {
+    const stop = wait.call(this, waiter);
+    waiters += 1;
+    return () => {
+      waiters -= 1;
+      stop();
+    };
+  });
+  onTestFinished(() => counted.mockRestore());
   // Those who wait don't depend on the memory for clients' watchers.
   served = await serve({ watcherBytes: 0 });
   for (const id of ["10", "11", "12"]) served.backend.apply([{ type: "leaseGrant", id, ttl: 100 }]);
@@ -35,8 +47,10 @@ const lock = (lease: number): Promise<object> => call("lock/lock", { name, lease
 const campaign = (lease: number, value: string): Promise<object> =>
   call("election/campaign", { name, lease, value: encoded(value) });
 const header = (revision: number): object => ({ revision: String(revision) });
-/** Resolves when so many clients wait. */
-const waiting = (count: number): Promise<void> => expect.poll(() => served.watches().watchers).toBe(count);
+/** Resolves when so many calls wait in line. */
+const waiting = (count: number): Promise<void> => expect.poll(() => waiters).toBe(count);
+/** Each observer has a watcher, and so has each line in which calls wait. */
+const watching = (count: number): Promise<void> => expect.poll(() => served.watches().watchers).toBe(count);
 
 test("a lock goes from one client to the next in line", async () => {
   expect(await lock(10)).toMatchObject({ status: 200, header: header(2), key: encoded("job/a") });
@@ -281,7 +295,7 @@ describe("a campaign whose write is late", () => {
 test("an observer sees each new leader and value", async () => {
   const [request, answered] = open(served.address, "/v3/election/observe");
   request.end(JSON.stringify({ name }));
-  await waiting(1);
+  await watching(1);
   await campaign(10, "one");
   const response = await answered;
   const seen = lines(response);
@@ -290,10 +304,33 @@ test("an observer sees each new leader and value", async () => {
   await campaign(10, "uno");
   expect(await value()).toMatchObject({ result: { kv: { value: encoded("uno"), create_revision: "2" } } });
   const next = campaign(11, "two");
-  await waiting(2);
+  await waiting(1);
   served.backend.apply([{ type: "leaseRevoke", id: "10" }]);
   await next;
   expect(await value()).toMatchObject({ result: { kv: { value: encoded("two") } } });
+  response.destroy();
+});
+
+test("a line that is too long to read at once keeps its order", async () => {
+  const others = Array.from({ length: 1_000 }, (_, at) => put(`job/x${999 - at}`, `${at}`));
+  served.backend.apply(others);
+  const [request, answered] = open(served.address, "/v3/election/observe");
+  request.end(JSON.stringify({ name }));
+  const response = await answered;
+  const seen = lines(response);
+  const shows = async (value: string): Promise<void> => {
+    expect((await seen.next()).value).toMatchObject({ result: { kv: { value: encoded(value) } } });
+    expect(await call("election/leader", { name })).toMatchObject({ kv: { value: encoded(value) } });
+  };
+  await shows("0");
+  const last = campaign(10, "last");
+  await waiting(1);
+  served.backend.apply(others.slice(0, 900).map(({ key }) => del(key)));
+  await shows("900");
+  expect(waiters).toBe(1);
+  served.backend.apply([del("job/x", "job/y")]);
+  await shows("last");
+  expect(await last).toMatchObject({ status: 200 });
   response.destroy();
 });
 
@@ -304,7 +341,7 @@ describe("an observer that is behind", () => {
   async function observed(commands: readonly ClientCommand[]): Promise<string[]> {
     const [request, answered] = open(served.address, "/v3/election/observe");
     request.end(JSON.stringify({ name }));
-    await waiting(1);
+    await watching(1);
     served.backend.apply(commands);
     const response = await answered;
     const values: string[] = [];

@@ -1,10 +1,10 @@
 /** The service Election of etcd's package v3electionpb. */
 
 import { bufferOf } from "../../server/backend.ts";
-import { revisionOf, versionAfter } from "../../store/index.ts";
-import type { KeyValue } from "../../store/types.ts";
-import { changeIfThere, Contenders, isAlive, leaseOrNew, LOST_PLACE, putOf } from "../contenders.ts";
-import type { Place } from "../contenders.ts";
+import { changeIfThere, Contenders, isAlive, leaseOrNew, LOST_PLACE, putOf } from "../contenders/contenders.ts";
+import type { Place } from "../contenders/line.ts";
+import type { Lines } from "../contenders/lines.ts";
+import { Observer } from "../contenders/observer.ts";
 import { grantableLeaseIdOf, keyValueMessage, textOf } from "../convert.ts";
 import { fail } from "../errors.ts";
 import { leaseIdToInt64, numberOf } from "../int64.ts";
@@ -15,7 +15,6 @@ import { demandVoter, stream, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
 import { CODE } from "../status.ts";
 import type { Status } from "../status.ts";
-import type { WatchHub } from "../watch/hub.ts";
 
 const service = { package: "v3electionpb", service: "Election" };
 
@@ -27,14 +26,14 @@ const NO_KEY: Status = { code: CODE.unknown, message: '"leader" field must be pr
 /** Begins with etcd's text, which clients may look for. */
 const KEY_DELETED: Status = { code: CODE.unknown, message: `${NOT_LEADER.message}: ${LOST_PLACE}` };
 
-export function electionMethods(member: ApiMember, hub: WatchHub): readonly NamedMethod[] {
+export function electionMethods(member: ApiMember, lines: Lines): readonly NamedMethod[] {
   return [
     voterUnary<CampaignRequest, CampaignResponse>(
       member,
       { ...service, method: "Campaign" },
       async (request, size, client) => {
         const { name } = request;
-        const contenders = new Contenders(member, hub, textOf(name));
+        const contenders = new Contenders(member, lines.of(textOf(name), client));
         const lease = await leaseOrNew(member, grantableLeaseIdOf(request.lease));
         const place = await contenders.join(lease, textOf(request.value), size, client);
         if (!(await contenders.untilFirst(place, client))) fail(isAlive(member, lease) ? KEY_DELETED : NOT_LEADER);
@@ -57,13 +56,13 @@ export function electionMethods(member: ApiMember, hub: WatchHub): readonly Name
       },
     ),
 
-    voterUnary<LeaderRequest, LeaderResponse>(member, { ...service, method: "Leader" }, async ({ name }) => {
+    voterUnary<LeaderRequest, LeaderResponse>(member, { ...service, method: "Leader" }, async ({ name }, _, client) => {
       await member.backend.linearize();
-      const leader = new Contenders(member, hub, textOf(name)).first() ?? fail(NO_LEADER);
+      const leader = (await new Contenders(member, lines.of(textOf(name), client)).first()) ?? fail(NO_LEADER);
       return { header: member.header(), kv: keyValueMessage(leader) };
     }),
 
-    observe(member, hub),
+    observe(member, lines),
 
     voterUnary<ResignRequest, HeaderResponse>(member, { ...service, method: "Resign" }, async ({ leader }, size) => {
       if (leader === null) fail(NO_KEY);
@@ -79,45 +78,35 @@ function placeOf({ key, rev }: LeaderKey): Place {
   return { key: textOf(key), createRevision: numberOf(rev) };
 }
 
-/**
- * Sends each value of a leader, from the store's history, so nothing is queued for a slow client. As in etcd, it then continues with
- * the current leader, and may skip others in between.
- */
-function observe(member: ApiMember, hub: WatchHub): NamedMethod {
+function observe(member: ApiMember, lines: Lines): NamedMethod {
   return stream<LeaderRequest, LeaderResponse>(
     member,
     { service: `${service.package}.${service.service}`, method: "Observe" },
-    (send) => {
-      let stop = (): void => undefined;
-      let show = (): void => undefined;
+    (send, _server, _context, onFailure) => {
+      let observer: Observer | null = null;
+      let leaveLine = (): void => undefined;
       let isOpen = true;
+      const stop = (): void => {
+        observer?.close();
+        leaveLine();
+      };
       return {
         async message({ name }) {
           demandVoter(member);
           await member.backend.linearize();
-          const contenders = new Contenders(member, hub, textOf(name));
-          let shown: KeyValue | null = null;
-          let wasVacant = false;
-          show = () => {
-            stop();
-            const store = member.backend.store();
-            const revision = revisionOf(store);
-            while (isOpen) {
-              const next = shown === null ? null : versionAfter(store, shown);
-              const leader = next ?? (wasVacant ? contenders.firstAsElected() : contenders.first());
-              const isNew = leader !== null && leader.modRevision !== shown?.modRevision;
-              [shown, wasVacant] = [leader, leader === null];
-              if (!isNew) {
-                stop = contenders.onChange(leader, revision, show);
-                return;
-              }
-              if (!send({ header: member.header(revision), kv: keyValueMessage(leader) })) return;
-            }
-          };
-          show();
+          if (!isOpen) return;
+          // A further request replaces the last one.
+          stop();
+          observer = new Observer({
+            line: lines.of(textOf(name), { onClosed: (listener) => (leaveLine = listener) }),
+            store: () => member.backend.store(),
+            send: (leader, revision) => send({ header: member.header(revision), kv: keyValueMessage(leader) }),
+            onFailure,
+          });
+          observer.show();
         },
         end: () => undefined,
-        drained: () => show(),
+        drained: () => observer?.show(),
         closed: () => {
           isOpen = false;
           stop();

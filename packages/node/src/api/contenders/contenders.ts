@@ -6,35 +6,29 @@
  */
 
 import { setImmediate, setTimeout } from "node:timers/promises";
-import { leaseTtlOf, range, revisionOf } from "../store/index.ts";
-import type { Bytes, Compare, KeyRange, KeyValue, LeaseId, PutOp, RangeOp, TxnOp } from "../store/types.ts";
-import { fail, MEMBER_FAULTS } from "./errors.ts";
-import { randomLeaseId } from "./lease-ids.ts";
-import { resultOf } from "./member.ts";
-import type { ApiMember } from "./member.ts";
-import { CANCELLED } from "./status.ts";
-import type { UnaryContext } from "./transport/transport.ts";
-import { onChangeOf } from "./watch/changes.ts";
-import type { WatchHub } from "./watch/hub.ts";
+import { keyOf, leaseTtlOf, revisionOf } from "../../store/index.ts";
+import type { Bytes, Compare, KeyValue, LeaseId, PutOp, TxnOp } from "../../store/types.ts";
+import { fail, MEMBER_FAULTS } from "../errors.ts";
+import { randomLeaseId } from "../lease-ids.ts";
+import { resultOf } from "../member.ts";
+import type { ApiMember } from "../member.ts";
+import { CANCELLED } from "../status.ts";
+import type { UnaryContext } from "../transport/transport.ts";
+import { BY_AGE } from "./line.ts";
+import type { Line, Place } from "./line.ts";
 
 /** In seconds, as in etcd. */
 const OWN_LEASE_TTL = 60;
 
 export const LOST_PLACE = "the call lost its place in line, but its lease is alive: repeat the call";
 
-/** A contender's key, which identifies it together with the revision of its creation. */
-export type Place = { readonly key: Bytes; readonly createRevision: number };
-
 export class Contenders {
   readonly #member: ApiMember;
-  readonly #hub: WatchHub;
-  readonly #keys: KeyRange;
+  readonly #line: Line;
 
-  constructor(member: ApiMember, hub: WatchHub, name: Bytes) {
+  constructor(member: ApiMember, line: Line) {
     this.#member = member;
-    this.#hub = hub;
-    // "0" follows "/".
-    this.#keys = { key: `${name}/`, rangeEnd: `${name}0` };
+    this.#line = line;
   }
 
   /**
@@ -44,8 +38,8 @@ export class Contenders {
    * key is unchanged since this member saw it, while the client was waiting.
    */
   async join(lease: LeaseId, value: Bytes, requestBytes: number, client: UnaryContext): Promise<KeyValue> {
-    const key = this.#keys.key + BigInt(lease).toString(16);
-    const read = { ...FIRST, key, rangeEnd: "" };
+    const key = this.#line.keys.key + BigInt(lease).toString(16);
+    const read = { ...BY_AGE, limit: 1, key, rangeEnd: "" };
     const success = [putOf(key, value, lease), read];
     const putIf = async (condition: Compare, otherwise: readonly PutOp[]): Promise<[boolean, KeyValue | null]> => {
       const txn: TxnOp = { type: "txn", compare: [condition], success, failure: [...otherwise, read] };
@@ -72,19 +66,12 @@ export class Contenders {
   }
 
   /** The oldest contender. */
-  first(): KeyValue | null {
-    return this.#find({ ...FIRST, ...this.#keys });
-  }
-
-  /** The oldest contender with its first value, if it has led from the start and that is not compacted; otherwise with its newest. */
-  firstAsElected(): KeyValue | null {
-    const leader = this.first();
-    if (leader === null || leader.createRevision === leader.modRevision) return leader;
-    const revision = leader.createRevision;
-    // Counting only goes through the changes since then. A search would go through all past contenders.
-    const all = range(this.#member.backend.store(), { ...COUNT, ...this.#keys, revision });
-    if (!all.ok || all.value.count !== 1) return leader;
-    return this.#find({ ...FIRST, key: leader.key, rangeEnd: "", revision }) ?? leader;
+  async first(): Promise<KeyValue | null> {
+    for (;;) {
+      const first = this.#line.first();
+      if (first !== "unknown") return first;
+      await this.#line.search();
+    }
   }
 
   /**
@@ -93,30 +80,30 @@ export class Contenders {
    */
   async untilFirst(joined: KeyValue, client: UnaryContext): Promise<boolean> {
     const member = this.#member;
-    let wake = (): void => undefined;
-    client.onClosed(() => wake());
-    let hasWaited = false;
-    while (!client.isOver && !member.isStopping) {
-      const revision = revisionOf(member.backend.store());
-      const maxCreateRevision = joined.createRevision - 1;
-      const before = this.#find({ ...FIRST, ...this.#keys, sortOrder: "descend", maxCreateRevision });
-      if (before === null) {
-        if (!hasWaited) return this.#isThere(joined);
-        // This member may be catching up or cut off, and the lease may have ended long ago.
-        hasWaited = !(await this.#catchUp());
-        continue;
-      }
-      const woken = new Promise<void>((resolve) => {
-        wake = resolve;
-      });
-      // Each waits for the one before it, so that a deletion wakes only one.
-      const ends = [this.onChange(before, revision, () => wake()), member.onStop(() => wake())];
-      await woken;
-      for (const end of ends) end();
-      hasWaited = true;
-    }
+    const isWanted = (): boolean => !client.isOver && !member.isStopping;
+    let isCertain = isWanted() && this.#line.isFirst(joined.createRevision);
+    if (!isCertain && isWanted()) await this.#wait(joined, client);
+    // This member may be catching up or cut off, and the lease may have ended long ago.
+    while (!isCertain && isWanted()) isCertain = await this.#catchUp();
+    if (isWanted()) return this.#isThere(joined);
     await member.propose(this.#leaving(joined), 0);
     return fail(member.isStopping ? MEMBER_FAULTS.stopped : CANCELLED);
+  }
+
+  /** Resolves when no key is older, the client is gone, or the member stops. */
+  async #wait({ createRevision }: Place, client: UnaryContext): Promise<void> {
+    const ends: (() => void)[] = [];
+    try {
+      await new Promise<void>((resolve, reject) => {
+        ends.push(
+          this.#line.wait({ createRevision, onFirst: resolve, onFailure: reject }),
+          this.#member.onStop(resolve),
+        );
+        client.onClosed(resolve);
+      });
+    } finally {
+      for (const end of ends) end();
+    }
   }
 
   /** Resolves with false, after a pause, if no leader confirms what this member knows. */
@@ -142,41 +129,14 @@ export class Contenders {
       failure: [],
     };
     if (createRevision === modRevision) return unlessWritten;
-    const isOldest = { ...this.#keys, target: "create", result: "greater", revision: createRevision - 1 } as const;
+    const isOldest = { ...this.#line.keys, target: "create", result: "greater", revision: createRevision - 1 } as const;
     return { type: "txn", compare: [isOldest], success: [], failure: [unlessWritten] };
   }
 
   #isThere({ key, createRevision }: Place): boolean {
-    return this.#find({ ...FIRST, key, rangeEnd: "" })?.createRevision === createRevision;
-  }
-
-  /** Calls `onChange` once when this contender, or without one any, has changed after `revision`. Returns a function that stops this. */
-  onChange(contender: KeyValue | null, revision: number, onChange: () => void): () => void {
-    const keys = contender === null ? this.#keys : { key: contender.key, rangeEnd: "" };
-    return onChangeOf(this.#member, this.#hub, keys, revision, onChange);
-  }
-
-  #find(op: RangeOp): KeyValue | null {
-    const answer = range(this.#member.backend.store(), op);
-    return answer.ok ? (answer.value.kvs[0] ?? null) : null;
+    return keyOf(this.#member.backend.store(), key)?.createRevision === createRevision;
   }
 }
-
-const FIRST = {
-  type: "range",
-  limit: 1,
-  revision: 0,
-  sortOrder: "ascend",
-  sortTarget: "create",
-  keysOnly: false,
-  countOnly: false,
-  minModRevision: 0,
-  maxModRevision: 0,
-  minCreateRevision: 0,
-  maxCreateRevision: 0,
-} as const;
-
-const COUNT = { ...FIRST, sortOrder: "none", sortTarget: "key", countOnly: true } as const;
 
 function modified(key: Bytes, result: "less" | "equal", revision: number): Compare {
   return { key, rangeEnd: "", target: "mod", result, revision };
