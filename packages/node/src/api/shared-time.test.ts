@@ -2,6 +2,7 @@
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { put, txn } from "../store/testing/requests.ts";
+import { ApiClient } from "./testing/client.ts";
 import { serve } from "./testing/serve.ts";
 import type { Served } from "./testing/serve.ts";
 import { useSlowClock } from "./testing/slow-clock.ts";
@@ -53,6 +54,15 @@ test.each([
   ["lease/leases", {}],
 ])("%s %j waits before it begins", async (path, body) => {
   expect(await waitsOf(path, body)).toMatchObject({ first: 1 });
+});
+
+test("a long answer that is ready is sent without waiting", async () => {
+  const next = vi.spyOn(timeSlices, "nextSlice");
+  const client = new ApiClient(served.address);
+  const read = { request_range: { key: Buffer.from("large") } };
+  const success = [{ request_put: { key: Buffer.from("other") } }, read, read];
+  await client.call("KV", "Txn", { success }).finally(() => client.close());
+  expect(next).not.toHaveBeenCalled();
 });
 
 test("a long answer waits before its parts become JSON", async () => {

@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Slices } from "../store/index.ts";
 import { beginRead, inOwnTurns, inTurns } from "./in-turns.ts";
-import { TURN_MS } from "./time-slices.ts";
+import { hasTime, TURN_MS } from "./time-slices.ts";
 
 let now = 0;
 let longestTurn = 0;
@@ -66,6 +66,13 @@ test("what follows a read counts too, such as encoding its answer", async () => 
     now += 1;
   });
   expect(await measuredTurn()).toBe(TURN_MS);
+});
+
+test("work outside of a slice has no time, also just after one", async () => {
+  await read(0);
+  expect(hasTime()).toBe(true);
+  await new Promise(setImmediate);
+  expect(hasTime()).toBe(false);
 });
 
 test("short reads end in the order in which they came", async () => {

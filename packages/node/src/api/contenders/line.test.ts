@@ -111,6 +111,16 @@ test("a long line is read once for hundreds of calls, and has one watcher", asyn
   expect(searches.mock.calls.length).toBeLessThan(10);
 });
 
+test("when all keys are deleted, the calls are told over several turns", async () => {
+  const { backend, join } = opened();
+  const calls = Array.from({ length: 1_000 }, (_, number) => join(keyOf(number, 0)));
+  const told = () => calls.filter(({ isFirst }) => isFirst).length;
+  backend.apply([del("job/", "job0")]);
+  while (told() === 1) await turn();
+  expect(told()).toBeLessThan(calls.length);
+  while (told() < calls.length) await turn();
+});
+
 test("calls for one name share a line and its search, until the last one is closed", async () => {
   const { backend, lines, line, close } = opened();
   backend.apply([txn(Array.from({ length: 100 }, (_, number) => put(keyOf(number, 0), "")))]);

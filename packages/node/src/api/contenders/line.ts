@@ -6,6 +6,7 @@
  * the oldest.
  */
 
+import { setImmediate as turn } from "node:timers/promises";
 import { Queue } from "../../queue.ts";
 import { countNow, isShortRead, keyOf, keysInParts, revisionOf, whole } from "../../store/index.ts";
 import type { Slices, StoreState } from "../../store/index.ts";
@@ -27,6 +28,9 @@ export type Waiter = {
 
 /** The size of the keys that a search keeps. */
 const KEPT_BYTES = 32 * 1024;
+
+/** If all keys are deleted, so many waiters are told in one turn. */
+const TOLD_MAX = 250;
 
 /** A read of all keys of a range, the oldest first. */
 export const BY_AGE: Omit<RangeOp, keyof KeyRange> = {
@@ -140,10 +144,12 @@ export class Line {
     this.#wake = null;
   }
 
-  /** Tells the waiters that need not wait for `first`. If others are left, resolves when it has changed or they have gone. */
+  /** Tells the waiters that need not wait for `first`. Resolves when it is time to look again. */
   async #untilChanged(first: KeyValue | null): Promise<void> {
+    let told = 0;
     for (const waiter of this.#waiters) {
       if (!isNotAfter(waiter.createRevision, first)) continue;
+      if (told++ === TOLD_MAX) return await turn();
       this.#waiters.delete(waiter);
       waiter.onFirst();
     }

@@ -5,6 +5,7 @@ import { leaseOf } from "../../store/index.ts";
 import { del, put } from "../../store/testing/requests.ts";
 import type { ClientCommand, PutOp } from "../../store/types.ts";
 import { Line } from "../contenders/line.ts";
+import { Lines } from "../contenders/lines.ts";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
 import { ask, lines, open } from "../testing/web.ts";
@@ -13,6 +14,7 @@ import { data, headers, RawClient } from "../transport/h2/raw-client.ts";
 
 let served: Served;
 let waiters = 0;
+let openCalls = (): number => 0;
 beforeEach(async () => {
   const { wait } = Line.prototype; // oxlint-disable-line typescript/unbound-method -- called with its line below
   const counted = vi.spyOn(Line.prototype, "wait").mockImplementation(function (this: Line, waiter) {
@@ -23,7 +25,9 @@ beforeEach(async () => {
       stop();
     };
   });
-  onTestFinished(() => counted.mockRestore());
+  const opened = vi.spyOn(Lines.prototype, "of");
+  openCalls = () => opened.mock.results.reduce((sum, { value }) => sum + value.calls, 0);
+  onTestFinished(() => [counted, opened].forEach((spy) => spy.mockRestore()));
   // Those who wait don't depend on the memory for clients' watchers.
   served = await serve({ watcherBytes: 0 });
   for (const id of ["10", "11", "12"]) served.backend.apply([{ type: "leaseGrant", id, ttl: 100 }]);
@@ -31,6 +35,7 @@ beforeEach(async () => {
 afterEach(async () => {
   // Whoever waited no longer watches.
   await expect.poll(() => served.watches().watchers).toBe(0);
+  await expect.poll(openCalls).toBe(0);
   await served.close();
   expect(served.faults).toEqual([]);
 });

@@ -6,7 +6,7 @@
  * behind. Either way a watcher receives its events in the order of revisions, each once, since it is in only one of the two
  * places and `next` is its next revision.
  *
- * A single command can change all keys. Both ways therefore work in slices, with turns of the event loop between them.
+ * A single command can change all keys, or concern all watchers. Both ways therefore work in slices, with turns of the event loop between them.
  */
 
 import type { Backend } from "../../server/backend.ts";
@@ -22,6 +22,9 @@ import type { Watcher } from "./watcher.ts";
 /** The amount of history that is read, and the amount that is sent, before other work runs. */
 const SLICE_EVENTS_MAX = 1_000;
 const SLICE_BYTES_MAX = 1024 * 1024;
+
+/** A delivery can pause after so many watchers. */
+const SLICE_WATCHERS = 250;
 
 /** The number of streams, and of watchers in all of them; `slow` are those that are not up to date. */
 export type WatchFigures = { readonly streams: number; readonly watchers: number; readonly slow: number };
@@ -253,7 +256,13 @@ export class WatchHub {
       dispatch.take(part, this.#synced);
       yield;
     }
+    let served = 0;
     for (const [watcher, revisions] of dispatch.found) {
+      served += 1;
+      if (served % SLICE_WATCHERS === 0) {
+        this.latest.forget();
+        yield;
+      }
       // It may have been canceled in the meantime.
       if (!this.#synced.has(watcher)) continue;
       const rest = watcher.session.deliver(watcher, revisions, revisionOf(store));
