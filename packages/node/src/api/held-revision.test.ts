@@ -12,8 +12,7 @@ test("an answer that takes long does not keep replaced data, but its revision", 
   backend.apply([put("a", "old")]);
   const before = backend.store();
   const { revision } = before;
-  const client = { isOver: false, metadata: () => undefined, onClosed: () => undefined };
-  const held = new HeldRevision(client, backend, before, revision);
+  const held = new HeldRevision(backend, before, revision);
   backend.apply([put("a", "new")]);
   vi.advanceTimersByTime(1_000);
   expect(held.storeNow()).toBe(before);

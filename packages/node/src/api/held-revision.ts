@@ -1,7 +1,6 @@
 import type { Backend } from "../server/backend.ts";
 import { compactedOf } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
-import type { UnaryContext } from "./transport/transport.ts";
 
 /** How long in milliseconds an answer may keep replaced data in memory. */
 const KEPT_MS = 5_000;
@@ -12,15 +11,13 @@ const KEPT_MS = 5_000;
  * take longer to read.
  */
 export class HeldRevision {
-  readonly client: UnaryContext;
   readonly #backend: Backend;
   readonly #revision: number;
   readonly #keptUntil = performance.now() + KEPT_MS;
   #store: StoreState;
   #stop: (() => void) | null = null;
 
-  constructor(client: UnaryContext, backend: Backend, store: StoreState, revision: number) {
-    this.client = client;
+  constructor(backend: Backend, store: StoreState, revision: number) {
     this.#backend = backend;
     this.#store = store;
     this.#revision = revision;

@@ -18,10 +18,10 @@ import { encoder } from "./codec.ts";
 import { rangeResponse } from "./convert.ts";
 import { fail, STORE_ERRORS } from "./errors.ts";
 import { HeldRevision } from "./held-revision.ts";
-import { beginRead, inTurns } from "./in-turns.ts";
-import type { TurnOptions } from "./in-turns.ts";
 import { bytesOfKeyValue, encodedKeyValues, encodeSome } from "./key-values.ts";
 import { longMessage } from "./long-message.ts";
+import { carryOutRead } from "./long-reads.ts";
+import type { Run } from "./long-reads.ts";
 import type { ApiMember } from "./member.ts";
 import { joined, partOf } from "./message-parts.ts";
 import type { Part } from "./message-parts.ts";
@@ -36,20 +36,25 @@ const encodeRange = encoder<RangeResponse>("etcdserverpb.RangeResponse");
 const LARGE_BYTES = 1024 * 1024;
 
 /** Reads a range of the newest store. */
-export async function readRange(
+export function readRange(member: ApiMember, op: RangeOp, client: UnaryContext): Promise<RangeResponse | Encoded> {
+  const isShort = isShortRead(member.backend.store(), op);
+  return carryOutRead({ client, isShort }, (run) => answerTo(member, op, client, run));
+}
+
+async function answerTo(
   member: ApiMember,
   op: RangeOp,
   client: UnaryContext,
+  run: Run,
 ): Promise<RangeResponse | Encoded> {
-  if (!isShortRead(member.backend.store(), op)) await beginRead(client);
   const store = member.backend.store();
   try {
-    return await wholeAnswer(member, store, op, client);
+    return await wholeAnswer(member, store, op, client, run);
   } catch (error) {
     if (!(error instanceof NoRoomError)) throw error;
     const revision = op.revision > 0 ? op.revision : store.revision;
-    const held = new HeldRevision(client, member.backend, store, revision);
-    const part = await rangePart(member, held, { ...op, revision }, member.header(store.revision));
+    const held = new HeldRevision(member.backend, store, revision);
+    const part = await rangePart(member, held, { ...op, revision }, member.header(store.revision), run);
     return longMessage(member, "/etcdserverpb.KV/Range", held, part);
   }
 }
@@ -60,6 +65,7 @@ async function wholeAnswer(
   store: StoreState,
   op: RangeOp,
   client: UnaryContext,
+  run: Run,
 ): Promise<RangeResponse | Encoded> {
   const bytes = leastBytesOf(store, op);
   const room = member.answerRoom.begin(bytes);
@@ -67,8 +73,8 @@ async function wholeAnswer(
     const isEncodedWhileRead = bytes >= LARGE_BYTES && wantsAll(op) && !isSorted(op);
     if (isEncodedWhileRead) room.take(bytes);
     const response = isEncodedWhileRead
-      ? await encodedWhileRead(member, store, op, bytes, client)
-      : await encodedAfterwards(member, store, op, { onRead: room.take, client });
+      ? await encodedWhileRead(member, store, op, bytes, run)
+      : await encodedAfterwards(member, store, op, run, room.take);
     room.releaseAfter(client);
     return response;
   } catch (error) {
@@ -81,12 +87,13 @@ async function encodedAfterwards(
   member: ApiMember,
   store: StoreState,
   op: RangeOp,
-  turns: TurnOptions,
+  run: Run,
+  onRead: (bytes: number) => void,
 ): Promise<RangeResponse | Encoded> {
-  const outcome = await inTurns(rangeInSlices(store, op), turns);
+  const outcome = await run(rangeInSlices(store, op), onRead);
   if (!outcome.ok) return fail(STORE_ERRORS[outcome.error]);
   const header = member.header(outcome.revision);
-  return await responseTo(outcome.value, header, () => rangeResponse(outcome.value, header), inTurns);
+  return await responseTo(outcome.value, header, () => rangeResponse(outcome.value, header), run);
 }
 
 /**
@@ -98,9 +105,9 @@ async function encodedWhileRead(
   store: StoreState,
   range: KeyRange,
   bytes: number,
-  client: UnaryContext,
+  run: Run,
 ): Promise<Encoded> {
-  const keys = await inTurns(collected(encodedKeyValues(eachKeyNow(store, range)), bytes), { client });
+  const keys = await run(collected(encodedKeyValues(eachKeyNow(store, range)), bytes));
   const result = { type: "range", kvs: [], more: false, count: countNow(store, range) } as const;
   return new Encoded([encodeRange(rangeResponse(result, member.header(store.revision))), ...keys]);
 }
@@ -114,12 +121,13 @@ export async function rangePart(
   held: HeldRevision,
   op: RangeOp,
   header: ResponseHeader,
+  run: Run,
 ): Promise<Part> {
   const roomOf = (): { readonly bytes: number; readonly release: () => void } =>
     isSorted(op) ? member.answerRoom.share() : { bytes: 0, release: () => undefined };
   const room = roomOf();
   try {
-    const { size, more, count } = await inTurns(surveyOf(held.storeNow, op, room.bytes, bytesOfKeyValue), held);
+    const { size, more, count } = await run(surveyOf(held.storeNow, op, room.bytes, bytesOfKeyValue));
     const rest = partOf(encodeRange(rangeResponse({ type: "range", kvs: [], more, count }, header)));
     const pieces = function* (): Generator<Uint8Array, void> {
       const { bytes, release } = roomOf();

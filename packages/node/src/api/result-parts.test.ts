@@ -3,9 +3,8 @@ import { whole } from "../store/slices.ts";
 import type { OpResult } from "../store/types.ts";
 import { rangeResponse } from "./convert.ts";
 import { loadDefinition } from "./definition.ts";
-import { inTurns } from "./in-turns.ts";
 import { Encoded } from "./methods.ts";
-import { collected, responseTo } from "./result-parts.ts";
+import { collected, inOwnTurns, responseTo } from "./result-parts.ts";
 
 const header = { revision: 7 };
 
@@ -19,7 +18,7 @@ async function answerOf(
     return { key: `key ${at}`, value, createRevision: 2, modRevision: at + 2, version: 1, lease: "0" };
   });
   const result = { type: "range", kvs, more: false, count } satisfies OpResult;
-  const response = await responseTo(result, header, () => rangeResponse(result, header), inTurns);
+  const response = await responseTo(result, header, () => rangeResponse(result, header), inOwnTurns);
   if (!(response instanceof Encoded) || !Array.isArray(response.answer)) return { pieces: 0, keys: null };
   const { answer } = response;
   const read = loadDefinition().KV["Range"]?.responseDeserialize(Buffer.concat(answer));

@@ -1,15 +1,18 @@
 /** Results with many or large keys, encoded in as many turns as that takes. */
 
+import { setImmediate as turn } from "node:timers/promises";
 import type { KeyValue, OpResult } from "../store/types.ts";
 import { encoder } from "./codec.ts";
 import { deleteRangeResponse, putResponse, rangeResponse, txnResponse } from "./convert.ts";
 import { InnerHeaders } from "./inner-headers.ts";
 import { bytesOfKeyValues, encodedKeyValues } from "./key-values.ts";
 import type { Slices } from "../store/index.ts";
+import type { Run } from "./long-reads.ts";
 import { fieldOf, joined, partOf } from "./message-parts.ts";
 import type { Part } from "./message-parts.ts";
 import type { DeleteRangeResponse, PutResponse, RangeResponse, ResponseHeader, TxnResponse } from "./messages.ts";
 import { Encoded } from "./methods.ts";
+import { TURN_MS } from "./time-slices.ts";
 
 /** From this number of keys on, or this size, they are encoded in several turns. */
 const [MANY_KEYS, MANY_BYTES] = [500, 2 * 1024 * 1024];
@@ -35,8 +38,20 @@ const encodePut = encoder<PutResponse>("etcdserverpb.PutResponse");
 const encodeDeleteRange = encoder<DeleteRangeResponse>("etcdserverpb.DeleteRangeResponse");
 const encodeTxn = encoder<TxnResponse>("etcdserverpb.TxnResponse");
 
-/** Runs long work over several turns: see `in-turns.ts`. */
-type Run = <T>(slices: Slices<T>) => Promise<T>;
+/**
+ * For the results of writes, which get time of their own in each turn: commands are applied whether or not reads wait, so behind those
+ * their results would fill the heap.
+ */
+export async function inOwnTurns<T>(slices: Slices<T>): Promise<T> {
+  let end = performance.now() + TURN_MS;
+  for (;;) {
+    const slice = slices.next();
+    if (slice.done === true) return slice.value;
+    if (performance.now() < end) continue;
+    await turn();
+    end = performance.now() + TURN_MS;
+  }
+}
 
 /** The response with a result: the message, or its encoding if that is long. */
 export async function responseTo<Response>(

@@ -1,6 +1,6 @@
 /** The services, called with grpc-js over both transports. */
 
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { MemberFault } from "../server/backend.ts";
 import { MEMBER_FAULTS } from "./errors.ts";
 import { hashKv } from "../store/index.ts";
@@ -10,6 +10,7 @@ import { ApiClient } from "./testing/client.ts";
 import { openGrpcJs } from "./testing/grpc-js.ts";
 import { serve } from "./testing/serve.ts";
 import { useSlowClock } from "./testing/slow-clock.ts";
+import * as timeSlices from "./time-slices.ts";
 import type { Served } from "./testing/serve.ts";
 import { openHttp2 } from "./transport/http2.ts";
 
@@ -105,8 +106,11 @@ describe.each([
     served.backend.apply([txn(Array.from({ length: 20_000 }, (_, n) => putOp(`${n}`, "1")))]);
     const before = hashKv(served.backend.store(), 0);
     useSlowClock();
+    const pause = vi.spyOn(timeSlices, "nextSlice").mockImplementationOnce(async () => {
+      pause.mockRestore();
+      await client.call("KV", "Put", { key, value: key });
+    });
     const hash = client.call("Maintenance", "HashKV", {});
-    await client.call("KV", "Put", { key, value: key });
     expect(await hash).toMatchObject({ header: { revision: "2" }, hash: before.hash, hash_revision: "2" });
     expect(served.calls).toEqual(["KV/Put OK", "Maintenance/HashKV OK"]);
     expect(await client.call("Maintenance", "Hash", {})).toMatchObject({

@@ -19,7 +19,8 @@ beforeEach(async () => {
   served.backend.apply([
     { type: "leaseGrant", id: "7", ttl: 100 },
     txn(Array.from({ length: 1_500 }, (_, at) => put(`many/${at}`, "v", { lease: "7" }))),
-    put("large", "v".repeat(150_000)),
+    // Searches for other keys don't come to the large one between these.
+    ...["a", "large", "m"].map((key) => put(key, key === "large" ? "v".repeat(150_000) : "")),
   ]);
   useSlowClock();
 });

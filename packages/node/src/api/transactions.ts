@@ -7,8 +7,9 @@ import { NoRoomError } from "./answer-room.ts";
 import { txnResponse } from "./convert.ts";
 import { HeldRevision } from "./held-revision.ts";
 import { NO_REVISION } from "./inner-headers.ts";
-import { beginRead, inTurns } from "./in-turns.ts";
 import { longMessage } from "./long-message.ts";
+import { carryOutRead } from "./long-reads.ts";
+import type { Run } from "./long-reads.ts";
 import { done, resultOf } from "./member.ts";
 import type { ApiMember } from "./member.ts";
 import { fieldOf } from "./message-parts.ts";
@@ -20,16 +21,20 @@ import { RESPONSE_FIELDS, responseTo, txnPart } from "./result-parts.ts";
 import type { UnaryContext } from "./transport/transport.ts";
 
 /** Carries out a transaction without changes on the newest store. */
-export async function readTxn(member: ApiMember, op: TxnOp, client: UnaryContext): Promise<TxnResponse | Encoded> {
-  if (!isShortRead(member.backend.store(), op)) await beginRead(client);
+export function readTxn(member: ApiMember, op: TxnOp, client: UnaryContext): Promise<TxnResponse | Encoded> {
+  const isShort = isShortRead(member.backend.store(), op);
+  return carryOutRead({ client, isShort }, (run) => answerTo(member, op, client, run));
+}
+
+async function answerTo(member: ApiMember, op: TxnOp, client: UnaryContext, run: Run): Promise<TxnResponse | Encoded> {
   const store = member.backend.store();
   try {
-    return await wholeAnswer(member, store, op, client);
+    return await wholeAnswer(member, store, op, client, run);
   } catch (error) {
     if (!(error instanceof NoRoomError)) throw error;
-    const reads = await inTurns(readsOf(store, op), { client });
-    const held = new HeldRevision(client, member.backend, store, oldestIn(reads, store.revision));
-    const part = await readsPart(member, held, reads, store.revision, member.header(store.revision));
+    const reads = await run(readsOf(store, op));
+    const held = new HeldRevision(member.backend, store, oldestIn(reads, store.revision));
+    const part = await readsPart(member, held, reads, store.revision, member.header(store.revision), run);
     return longMessage(member, "/etcdserverpb.KV/Txn", held, part);
   }
 }
@@ -40,13 +45,14 @@ async function wholeAnswer(
   store: StoreState,
   op: TxnOp,
   client: UnaryContext,
+  run: Run,
 ): Promise<TxnResponse | Encoded> {
   const room = member.answerRoom.begin();
   try {
-    await inTurns(workOut(store, op), { onRead: room.take, client });
+    await run(workOut(store, op), room.take);
     const { value, revision } = done(storeMachine.apply(store, op, 0).result);
     const [result, header] = [resultOf(value, "txn"), member.header(revision)];
-    const response = await responseTo(result, header, () => txnResponse(result, header), inTurns);
+    const response = await responseTo(result, header, () => txnResponse(result, header), run);
     room.releaseAfter(client);
     return response;
   } catch (error) {
@@ -70,14 +76,15 @@ async function readsPart(
   { succeeded, ops }: Reads,
   newest: number,
   header: ResponseHeader,
+  run: Run,
 ): Promise<Part> {
   const parts: Part[] = [];
   for (const op of ops) {
     if (op.type === "reads") {
-      parts.push(fieldOf(RESPONSE_FIELDS.txn, await readsPart(member, held, op, newest, NO_REVISION)));
+      parts.push(fieldOf(RESPONSE_FIELDS.txn, await readsPart(member, held, op, newest, NO_REVISION, run)));
     } else {
       const range = { ...op, revision: op.revision > 0 ? op.revision : newest };
-      parts.push(fieldOf(RESPONSE_FIELDS.range, await rangePart(member, held, range, { revision: newest })));
+      parts.push(fieldOf(RESPONSE_FIELDS.range, await rangePart(member, held, range, { revision: newest }, run)));
     }
   }
   return txnPart(succeeded, parts, header);

@@ -1,24 +1,37 @@
+import { Queue } from "../queue.ts";
+
 /** Lets a number of tasks run at the same time. The others wait, in the order in which they came. */
 export class Turnstile {
   #free: number;
-  readonly #waiting: (() => void)[] = [];
+  readonly #waiting = new Queue<() => void>();
 
   constructor(runningMax: number) {
     this.#free = runningMax;
   }
 
   async run<T>(task: () => Promise<T>): Promise<T> {
-    if (this.#free > 0) this.#free -= 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    if (!this.tryEnter()) await this.enter();
     try {
       return await task();
     } finally {
-      this.#passOn();
+      this.leave();
     }
   }
 
-  #passOn(): void {
-    const begin = this.#waiting.shift();
+  /** Takes a place if one is free. Then `leave` must be called. */
+  tryEnter(): boolean {
+    if (this.#free === 0) return false;
+    this.#free -= 1;
+    return true;
+  }
+
+  /** Resolves when the caller has a place. Then `leave` must be called. */
+  enter(): Promise<void> {
+    return this.tryEnter() ? Promise.resolve() : new Promise((resolve) => this.#waiting.add(resolve));
+  }
+
+  leave(): void {
+    const begin = this.#waiting.take();
     if (begin === undefined) this.#free += 1;
     else begin();
   }

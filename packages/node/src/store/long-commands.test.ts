@@ -42,6 +42,16 @@ test.each([
     ),
   ],
   ["conditions that fail", txn(each(60, (at) => txn([], [], [ifVersion(`large/${at}`, 2)])))],
+  [
+    "conditions on missing keys",
+    txn(
+      [],
+      [],
+      each(60, (at) => ifVersion(`large/${at}.`, 0)),
+    ),
+  ],
+  ["reads of missing keys", txn(each(60, (at) => get(`large/${at}.`)))],
+  ["counts", txn(each(60, (at) => get(`large/${at}`, "", { countOnly: true })))],
   ["puts", txn(each(KEYS, (at) => put(`new/${at}`, "v")))],
   ["puts that replace large values", txn(each(60, (at) => put(`large/${at}`, "v")))],
   ["deletions of large values", txn(each(60, (at) => del(`large/${at}`)))],

@@ -7,8 +7,9 @@ import { OwnPuts } from "./own-puts.ts";
 import { isFiltered, isLimitedFirst, needsValue, orderOf, wantsAll } from "./range-order.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
+import { LEAF_BYTES_MAX } from "./tree/node.ts";
 import type { Order, Tree } from "./tree/node.ts";
-import { bytesBefore, bytesOfFirst, rank } from "./tree/read.ts";
+import { bytesBefore, bytesOfFirst, bytesOfLeaf, rank } from "./tree/read.ts";
 import { sampledSum } from "./tree/sample.ts";
 import type { Bytes, KeyRange, KeyValue, RangeOp, StoreCommand, StoreOp } from "./types.ts";
 import { countNow, keyAt } from "./versions.ts";
@@ -120,6 +121,15 @@ function keyBytesIn(state: StoreState, range: KeyRange): number {
 
 function bytesOfFirstIn({ current }: StoreState, { key, limit }: RangeOp): number {
   return bytesOfFirst(current, rank(byKey, current, key) + limit) - bytesBefore(byKey, current, key);
+}
+
+/** The size of the large values that a search for the two ends of a range may have to read, whether or not they are in it. */
+export function bytesSearched({ current }: StoreState, { key, rangeEnd }: KeyRange): number {
+  const largeAt = (bound: Bytes): number => {
+    const bytes = bytesOfLeaf(byKey, current, bound);
+    return bytes > LEAF_BYTES_MAX ? bytes : 0;
+  };
+  return largeAt(key) + (rangeEnd === "" ? 0 : largeAt(rangeEnd));
 }
 
 function bytesOf(kv: KeyValue | null): number {

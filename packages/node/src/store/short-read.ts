@@ -1,9 +1,10 @@
 /** Finds the reads that take about as long as a put. They need not wait behind long ones. */
 
 import { byKey } from "./orders.ts";
+import { bytesSearched } from "./reach.ts";
 import { endsEarly } from "./scans.ts";
 import type { StoreState } from "./state.ts";
-import { bytesAround, bytesOfLeaf, rank } from "./tree/read.ts";
+import { bytesAround, rank } from "./tree/read.ts";
 import type { KeyRange, StoreOp } from "./types.ts";
 import { countNow } from "./versions.ts";
 
@@ -24,7 +25,7 @@ function keysLeft(state: StoreState, op: StoreOp, keys: number): number {
     return left;
   }
   if (op.type !== "range" || op.revision > 0) return -1;
-  if (op.countOnly) return keys - 1;
+  if (op.countOnly) return bytesSearched(state, op) > 0 ? -1 : keys - 1;
   if (!endsEarly(op)) return keys - keysRead(state, op, Infinity);
   return keys - keysRead(state, op, op.limit + 1, op.sortOrder === "descend");
 }
@@ -32,7 +33,8 @@ function keysLeft(state: StoreState, op: StoreOp, keys: number): number {
 /** The number of keys that are read of a range, from 1 to `most`. Infinity if they are large. */
 function keysRead(state: StoreState, range: KeyRange, most: number, isFromEnd = false): number {
   const { current } = state;
-  if (range.rangeEnd === "") return bytesOfLeaf(byKey, current, range.key) > BYTES_MAX ? Infinity : 1;
+  if (bytesSearched(state, range) > 0) return Infinity;
+  if (range.rangeEnd === "") return 1;
   const all = countNow(state, range);
   const count = Math.max(1, Math.min(most, all));
   const first = rank(byKey, current, range.key) + (isFromEnd ? Math.max(0, all - count) : 0);

@@ -8,13 +8,13 @@ import { committed, deleteAll, draftOf, keyOf, putKey } from "./keys.ts";
 import type { Draft } from "./keys.ts";
 import { byLease } from "./orders.ts";
 import { keysNow, rangeIn, revisionFault } from "./range.ts";
-import { isMany } from "./reach.ts";
+import { bytesSearched, isMany } from "./reach.ts";
 import { Pace } from "./slices.ts";
 import type { Slices } from "./slices.ts";
-import { archivedBetween, failed, isFull } from "./state.ts";
+import { failed, isFull } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
 import { find } from "./tree/read.ts";
-import type { DeleteRangeOp, OpResult, PutOp, RangeOp, StoreError, StoreOp, TxnOp } from "./types.ts";
+import type { DeleteRangeOp, KeyRange, OpResult, PutOp, RangeOp, StoreError, StoreOp, TxnOp } from "./types.ts";
 import { countNow } from "./versions.ts";
 
 export function onPut(state: StoreState, op: PutOp): Applied {
@@ -71,7 +71,11 @@ type SingleOp = Exclude<StoreOp, TxnOp>;
 
 function* pathOf(state: StoreState, { compare, success, failure }: TxnOp, pace: Pace): Slices<Path> {
   let succeeded = true;
-  for (const condition of compare) succeeded &&= yield* holds(state, condition, pace);
+  for (const condition of compare) {
+    succeeded = yield* holds(state, condition, pace);
+    if (pace.onRead(bytesSearched(state, condition), 0) !== null) yield;
+    if (!succeeded) break;
+  }
   const ops: (SingleOp | Path)[] = [];
   for (const op of succeeded ? success : failure) ops.push(op.type === "txn" ? yield* pathOf(state, op, pace) : op);
   return { type: "path", succeeded, ops };
@@ -124,13 +128,16 @@ function* writeAll(draft: Draft, { succeeded, ops }: Path, pace: Pace): Slices<W
   for (const op of ops) {
     const written: Written = op.type === "path" ? yield* writeAll(last, op, pace) : yield* write(last, op, pace);
     if (!written.ok) return written;
-    // A change reads the values that it replaces.
-    const sum = pace.onRead(op.type === "path" ? 0 : archivedBetween(last.state, written.draft.state), 0);
+    const sum = pace.onRead(op.type === "path" ? 0 : bytesSearched(last.state, rangeOf(op)), 0);
     if (sum !== null) yield sum;
     last = written.draft;
     responses.push(written.value);
   }
   return { ok: true, draft: last, value: { type: "txn", succeeded, responses } };
+}
+
+function rangeOf(op: SingleOp): KeyRange {
+  return op.type === "put" ? { key: op.key, rangeEnd: "" } : op;
 }
 
 function* write(draft: Draft, op: SingleOp, pace: Pace): Slices<Written> {

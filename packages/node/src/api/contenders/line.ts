@@ -11,7 +11,7 @@ import { Queue } from "../../queue.ts";
 import { countNow, isShortRead, keyOf, keysInParts, revisionOf, whole } from "../../store/index.ts";
 import type { Slices, StoreState } from "../../store/index.ts";
 import type { Bytes, KeyRange, KeyValue, RangeOp } from "../../store/types.ts";
-import { beginRead, inTurns } from "../in-turns.ts";
+import { carryOutRead } from "../long-reads.ts";
 import type { ApiMember } from "../member.ts";
 import { onChangeOf } from "../watch/changes.ts";
 import type { WatchHub } from "../watch/hub.ts";
@@ -124,8 +124,7 @@ export class Line {
         return isUnused();
       },
     };
-    await beginRead(client);
-    this.#keep(await inTurns(oldestIn(this.#member.backend.store(), this.keys), { client }));
+    this.#keep(await carryOutRead({ client }, (run) => run(oldestIn(this.#member.backend.store(), this.keys))));
   }
 
   /** Tells each waiter when its turn has come, as long as there are any. */

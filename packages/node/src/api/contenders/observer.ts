@@ -30,13 +30,13 @@ export class Observer {
 
   /** Sends what is new, and from then on each change, as long as the client has room. */
   readonly show = (): void => {
-    const { line, send, onFailure } = this.#options;
+    const { line, send } = this.#options;
     this.#stopWatching();
     const store = this.#options.store();
     const revision = revisionOf(store);
     while (this.#isOpen) {
       const found = (this.#shown === null ? null : versionAfter(store, this.#shown)) ?? line.first();
-      if (found === "unknown") return void line.search().then(this.show).catch(onFailure);
+      if (found === "unknown") return void line.search().then(this.show).catch(this.#fail);
       const leader = this.#wasVacant && found !== null ? this.#asElected(store, found) : found;
       const isNew = leader !== null && leader.modRevision !== this.#shown?.modRevision;
       [this.#shown, this.#wasVacant] = [leader, leader === null];
@@ -52,6 +52,11 @@ export class Observer {
     this.#isOpen = false;
     this.#stopWatching();
   }
+
+  /** A search also fails if its last observer is closed. */
+  readonly #fail = (error: unknown): void => {
+    if (this.#isOpen) this.#options.onFailure(error);
+  };
 
   /** The leader with its first value, if it has led from the start and that is not compacted; otherwise with its newest. */
   #asElected(store: StoreState, leader: KeyValue): KeyValue {

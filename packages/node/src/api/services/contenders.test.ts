@@ -1,61 +1,16 @@
 /** The services Lock and Election, through the JSON gateway. The expected answers are those of etcd 3.4.23. */
 
-import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { leaseOf } from "../../store/index.ts";
 import { del, put } from "../../store/testing/requests.ts";
-import type { ClientCommand, PutOp } from "../../store/types.ts";
-import { Line } from "../contenders/line.ts";
-import { Lines } from "../contenders/lines.ts";
-import { serve } from "../testing/serve.ts";
-import type { Served } from "../testing/serve.ts";
-import { ask, lines, open } from "../testing/web.ts";
+import { call, campaign, encoded, header, name, served, useContenders, waiting } from "../testing/contending.ts";
+import { ask, open } from "../testing/web.ts";
 import { ERROR, numberFrame, TYPE } from "../transport/h2/framing.ts";
 import { data, headers, RawClient } from "../transport/h2/raw-client.ts";
 
-let served: Served;
-let waiters = 0;
-let openCalls = (): number => 0;
-beforeEach(async () => {
-  const { wait } = Line.prototype; // oxlint-disable-line typescript/unbound-method -- called with its line below
-  const counted = vi.spyOn(Line.prototype, "wait").mockImplementation(function (this: Line, waiter) {
-    const stop = wait.call(this, waiter);
-    waiters += 1;
-    return () => {
-      waiters -= 1;
-      stop();
-    };
-  });
-  const opened = vi.spyOn(Lines.prototype, "of");
-  openCalls = () => opened.mock.results.reduce((sum, { value }) => sum + value.calls, 0);
-  onTestFinished(() => [counted, opened].forEach((spy) => spy.mockRestore()));
-  // Those who wait don't depend on the memory for clients' watchers.
-  served = await serve({ watcherBytes: 0 });
-  for (const id of ["10", "11", "12"]) served.backend.apply([{ type: "leaseGrant", id, ttl: 100 }]);
-});
-afterEach(async () => {
-  // Whoever waited no longer watches.
-  await expect.poll(() => served.watches().watchers).toBe(0);
-  await expect.poll(openCalls).toBe(0);
-  await served.close();
-  expect(served.faults).toEqual([]);
-});
-
-const encoded = (text: string): string => Buffer.from(text).toString("base64");
-const name = encoded("job");
-
-async function call(path: string, body: object): Promise<object> {
-  const { status, body: answer } = await ask(served.address, `/v3/${path}`, JSON.stringify(body));
-  return { status, ...JSON.parse(answer) };
-}
+useContenders();
 
 const lock = (lease: number): Promise<object> => call("lock/lock", { name, lease });
-const campaign = (lease: number, value: string): Promise<object> =>
-  call("election/campaign", { name, lease, value: encoded(value) });
-const header = (revision: number): object => ({ revision: String(revision) });
-/** Resolves when so many calls wait in line. */
-const waiting = (count: number): Promise<void> => expect.poll(() => waiters).toBe(count);
-/** Each observer has a watcher, and so has each line in which calls wait. */
-const watching = (count: number): Promise<void> => expect.poll(() => served.watches().watchers).toBe(count);
 
 test("a lock goes from one client to the next in line", async () => {
   expect(await lock(10)).toMatchObject({ status: 200, header: header(2), key: encoded("job/a") });
@@ -294,98 +249,5 @@ describe("a campaign whose write is late", () => {
     arriveAgain();
     expect(await late).toMatchObject({ leader: { rev: "2" } });
     expect(await call("kv/range", KEY)).toMatchObject(holds(expected));
-  });
-});
-
-test("an observer sees each new leader and value", async () => {
-  const [request, answered] = open(served.address, "/v3/election/observe");
-  request.end(JSON.stringify({ name }));
-  await watching(1);
-  await campaign(10, "one");
-  const response = await answered;
-  const seen = lines(response);
-  const value = async (): Promise<unknown> => (await seen.next()).value;
-  expect(await value()).toMatchObject({ result: { header: header(2), kv: { value: encoded("one") } } });
-  await campaign(10, "uno");
-  expect(await value()).toMatchObject({ result: { kv: { value: encoded("uno"), create_revision: "2" } } });
-  const next = campaign(11, "two");
-  await waiting(1);
-  served.backend.apply([{ type: "leaseRevoke", id: "10" }]);
-  await next;
-  expect(await value()).toMatchObject({ result: { kv: { value: encoded("two") } } });
-  response.destroy();
-});
-
-test("a line that is too long to read at once keeps its order", async () => {
-  const others = Array.from({ length: 1_000 }, (_, at) => put(`job/x${999 - at}`, `${at}`));
-  served.backend.apply(others);
-  const [request, answered] = open(served.address, "/v3/election/observe");
-  request.end(JSON.stringify({ name }));
-  const response = await answered;
-  const seen = lines(response);
-  const shows = async (value: string): Promise<void> => {
-    expect((await seen.next()).value).toMatchObject({ result: { kv: { value: encoded(value) } } });
-    expect(await call("election/leader", { name })).toMatchObject({ kv: { value: encoded(value) } });
-  };
-  await shows("0");
-  const last = campaign(10, "last");
-  await waiting(1);
-  served.backend.apply(others.slice(0, 900).map(({ key }) => del(key)));
-  await shows("900");
-  expect(waiters).toBe(1);
-  served.backend.apply([del("job/x", "job/y")]);
-  await shows("last");
-  expect(await last).toMatchObject({ status: 200 });
-  response.destroy();
-});
-
-describe("an observer that is behind", () => {
-  const proclaimed = (value: string): PutOp => ({ ...put("job/a", value), lease: "10" });
-
-  /** The values that an observer receives for `commands`, which are applied at once, up to the value "last". */
-  async function observed(commands: readonly ClientCommand[]): Promise<string[]> {
-    const [request, answered] = open(served.address, "/v3/election/observe");
-    request.end(JSON.stringify({ name }));
-    await watching(1);
-    served.backend.apply(commands);
-    const response = await answered;
-    const values: string[] = [];
-    for await (const line of lines(response)) {
-      values.push(Buffer.from((line as { result: { kv: { value: string } } }).result.kv.value, "base64").toString());
-      if (values.at(-1) === "last") break;
-    }
-    response.destroy();
-    return values;
-  }
-
-  test("receives each value of a leader, even if they don't fit into the connection at once", async () => {
-    const values = [...Array.from({ length: 50 }, (_, at) => String(at).padEnd(20_000)), "same", "same", "last"];
-    expect((await observed(values.map(proclaimed))).map((value) => value.trim())).toEqual(
-      values.map((value) => value.trim()),
-    );
-  });
-
-  test("receives a leader's last values before those of the next one", async () => {
-    served.backend.apply([proclaimed("first")]);
-    const commands = [proclaimed("second"), put("job/b", "waiting"), put("job/b", "last"), del("job/a")];
-    expect(await observed(commands)).toEqual(["first", "second", "last"]);
-  });
-
-  test("does not receive a value that a contender had only while it waited", async () => {
-    const commands = [proclaimed("gone"), put("job/b", "waiting"), put("job/b", "last"), del("job/a")];
-    expect(await observed(commands)).toEqual(["last"]);
-  });
-
-  test("receives the values that a compaction has left", async () => {
-    served.backend.apply([proclaimed("first")]);
-    const values = ["compacted", "kept", "next", "last"];
-    const commands = [...values.map(proclaimed), { type: "compact", revision: 4 } as const];
-    expect(await observed(commands)).toEqual(["first", ...values.slice(1)]);
-  });
-
-  test("continues with the newest value after a compaction", async () => {
-    served.backend.apply([proclaimed("first")]);
-    const commands = [proclaimed("compacted"), proclaimed("last"), { type: "compact", revision: 4 } as const];
-    expect(await observed(commands)).toEqual(["first", "last"]);
   });
 });

@@ -3,7 +3,6 @@
 import type { TxnOp } from "../../store/types.ts";
 import { atLeastZero, deleteRangeOpOf, putOpOf, rangeOpOf, txnOpOf } from "../convert.ts";
 import { deleteRangeResponse, putResponse, txnResponse } from "../convert.ts";
-import { inOwnTurns } from "../in-turns.ts";
 import { numberOf } from "../int64.ts";
 import { resultOf } from "../member.ts";
 import type { ApiMember } from "../member.ts";
@@ -12,7 +11,7 @@ import type { PutRequest, PutResponse, RangeRequest, RangeResponse, TxnRequest, 
 import { demandVoter, unary, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
 import { readRange } from "../ranges.ts";
-import { responseTo } from "../result-parts.ts";
+import { inOwnTurns, responseTo } from "../result-parts.ts";
 import { sessionOf, through } from "../sessions.ts";
 import { readTxn } from "../transactions.ts";
 import { checkPut, checkRange, checkTxn } from "../validate.ts";

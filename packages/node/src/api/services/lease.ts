@@ -3,10 +3,10 @@
 import { leaseTtlOf } from "../../store/index.ts";
 import { grantableLeaseIdOf } from "../convert.ts";
 import { REQUEST_ERRORS, STORE_ERRORS, fail } from "../errors.ts";
-import { beginRead, inTurns } from "../in-turns.ts";
 import { leaseIdOf, leaseIdToInt64, numberOf } from "../int64.ts";
 import { isPositive, randomLeaseId } from "../lease-ids.ts";
 import { leaseList, leaseWithKeys } from "../lease-lists.ts";
+import { carryOutRead } from "../long-reads.ts";
 import type { ApiMember } from "../member.ts";
 import type { HeaderResponse, LeaseGrantRequest, LeaseGrantResponse } from "../messages.ts";
 import type { LeaseLeasesResponse, LeaseRequest, LeaseTimeToLiveRequest } from "../messages.ts";
@@ -63,18 +63,18 @@ export function leaseMethods(member: ApiMember): readonly NamedMethod[] {
         const life = isPositive(id) ? await backend.leaseLife(id) : null;
         // The leader's answer reflects its applied state, so the keys must be at least as new.
         await backend.linearize();
-        if (keys) await beginRead(client);
-        const [store, unknown] = [backend.store(), { header: member.header(), ID, TTL: -1, grantedTTL: 0, keys: [] }];
-        if (life === null || leaseTtlOf(store, id) === null) return unknown;
-        const response = { ...unknown, TTL: life.ttl, grantedTTL: life.grantedTtl };
-        return keys ? new Encoded(await inTurns(leaseWithKeys(store, id, response), { client })) : response;
+        return await carryOutRead({ client, isShort: !keys }, async (run) => {
+          const [store, unknown] = [backend.store(), { header: member.header(), ID, TTL: -1, grantedTTL: 0, keys: [] }];
+          if (life === null || leaseTtlOf(store, id) === null) return unknown;
+          const response = { ...unknown, TTL: life.ttl, grantedTTL: life.grantedTtl };
+          return keys ? new Encoded(await run(leaseWithKeys(store, id, response))) : response;
+        });
       },
     ),
 
     voterUnary<object, LeaseLeasesResponse>(member, { service, method: "LeaseLeases" }, async (_, __, client) => {
       await backend.linearize();
-      await beginRead(client);
-      return new Encoded(await inTurns(leaseList(backend.store(), member.header()), { client }));
+      return new Encoded(await carryOutRead({ client }, (run) => run(leaseList(backend.store(), member.header()))));
     }),
   ];
 }

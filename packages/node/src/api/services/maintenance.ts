@@ -1,19 +1,18 @@
 /** The service Maintenance. */
 
 import { alarmsOf, compactedOf, hashKvInSlices, revisionOf } from "../../store/index.ts";
-import type { KvHash, StoreState } from "../../store/index.ts";
 import type { AlarmType } from "../../store/types.ts";
 import { apiVersion } from "../../version.ts";
 import { atLeastZero } from "../convert.ts";
 import { MEMBER_FAULTS, REQUEST_ERRORS, STORE_ERRORS, fail } from "../errors.ts";
-import { beginRead, inTurns } from "../in-turns.ts";
 import { hexIdOf, hexIdToInt64, numberOf } from "../int64.ts";
+import { carryOutRead } from "../long-reads.ts";
+import type { Run } from "../long-reads.ts";
 import type { ApiMember } from "../member.ts";
 import type { AlarmRequest, AlarmResponse, HashKVRequest, HashKVResponse, HashResponse } from "../messages.ts";
 import type { HeaderResponse, MoveLeaderRequest, StatusResponse } from "../messages.ts";
 import { unary, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
-import type { UnaryContext } from "../transport/transport.ts";
 import { snapshotMethod } from "./snapshot.ts";
 
 const service = "Maintenance";
@@ -56,20 +55,13 @@ export function maintenanceMethods(member: ApiMember): readonly NamedMethod[] {
     ),
 
     voterUnary<object, HashResponse>(member, { service, method: "Hash" }, async (_, __, client) => {
-      const header = member.header();
-      const { hash } = await hashOf(backend.store(), 0, client);
+      const { header, hash } = await carryOutRead({ client }, (run) => hashAt(member, 0, run));
       return { header, hash };
     }),
 
-    voterUnary<HashKVRequest, HashKVResponse>(member, { service, method: "HashKV" }, async (request, _, client) => {
-      const store = backend.store();
-      const asked = atLeastZero(numberOf(request.revision));
-      if (asked > revisionOf(store)) fail(STORE_ERRORS.futureRevision);
-      if (asked > 0 && asked < compactedOf(store)) fail(STORE_ERRORS.compacted);
-      const hashRevision = asked === 0 ? revisionOf(store) : asked;
-      const header = member.header();
-      return { header, ...(await hashOf(store, hashRevision, client)), hashRevision };
-    }),
+    voterUnary<HashKVRequest, HashKVResponse>(member, { service, method: "HashKV" }, ({ revision }, _, client) =>
+      carryOutRead({ client }, (run) => hashAt(member, atLeastZero(numberOf(revision)), run)),
+    ),
 
     snapshotMethod(member),
 
@@ -100,9 +92,12 @@ async function alarm(member: ApiMember, request: AlarmRequest, size: number): Pr
 }
 
 /** Other calls run between the slices. Their writes create new stores and don't affect this one. */
-async function hashOf(store: StoreState, revision: number, client: UnaryContext): Promise<KvHash> {
-  await beginRead(client);
-  return await inTurns(hashKvInSlices(store, revision), { client });
+async function hashAt(member: ApiMember, asked: number, run: Run): Promise<HashKVResponse> {
+  const [store, header] = [member.backend.store(), member.header()];
+  if (asked > revisionOf(store)) fail(STORE_ERRORS.futureRevision);
+  if (asked > 0 && asked < compactedOf(store)) fail(STORE_ERRORS.compacted);
+  const hashRevision = asked === 0 ? revisionOf(store) : asked;
+  return { header, ...(await run(hashKvInSlices(store, hashRevision))), hashRevision };
 }
 
 type Raised = { readonly member: string; readonly alarm: AlarmType };

@@ -11,7 +11,7 @@
 
 import type { Backend } from "../../server/backend.ts";
 import { StorageError } from "../../storage/error.ts";
-import { compactedOf, eventsSince, revisionOf } from "../../store/index.ts";
+import { compactedOf, eventsSince, Pace, revisionOf } from "../../store/index.ts";
 import type { Bytes, Events, Slices, StoreState } from "../../store/index.ts";
 import { TURN_MS } from "../time-slices.ts";
 import { EncodedEvent, Joiner, LatestResponse } from "./responses.ts";
@@ -22,9 +22,6 @@ import type { Watcher } from "./watcher.ts";
 /** The amount of history that is read, and the amount that is sent, before other work runs. */
 const SLICE_EVENTS_MAX = 1_000;
 const SLICE_BYTES_MAX = 1024 * 1024;
-
-/** A delivery can pause after so many watchers. */
-const SLICE_WATCHERS = 250;
 
 /** The number of streams, and of watchers in all of them; `slow` are those that are not up to date. */
 export type WatchFigures = { readonly streams: number; readonly watchers: number; readonly slow: number };
@@ -224,6 +221,7 @@ export class WatchHub {
       if (step === "halted") return;
       if (step === "done") this.#delivery = null;
       else if (performance.now() >= end) {
+        this.latest.forget();
         this.#deliveryTurn = setImmediate(() => this.#deliverInTurns());
         return;
       }
@@ -256,13 +254,9 @@ export class WatchHub {
       dispatch.take(part, this.#synced);
       yield;
     }
-    let served = 0;
+    const pace = new Pace();
     for (const [watcher, revisions] of dispatch.found) {
-      served += 1;
-      if (served % SLICE_WATCHERS === 0) {
-        this.latest.forget();
-        yield;
-      }
+      if (pace.onRead(revisions.reduce((sum, { bytes }) => sum + bytes, 0)) !== null) yield;
       // It may have been canceled in the meantime.
       if (!this.#synced.has(watcher)) continue;
       const rest = watcher.session.deliver(watcher, revisions, revisionOf(store));

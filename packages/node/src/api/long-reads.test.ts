@@ -2,7 +2,8 @@
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Slices } from "../store/index.ts";
-import { beginRead, inOwnTurns, inTurns } from "./in-turns.ts";
+import { carryOutRead, LONG_READS_MAX } from "./long-reads.ts";
+import { inOwnTurns } from "./result-parts.ts";
 import { hasTime, TURN_MS } from "./time-slices.ts";
 
 let now = 0;
@@ -34,8 +35,7 @@ function* work(ms: number): Slices<void> {
 
 /** Resolves with the time at which a read of so many milliseconds has ended. */
 async function read(ms: number): Promise<number> {
-  await beginRead({ isOver: false });
-  await inTurns(work(ms));
+  await carryOutRead({ client: { isOver: false } }, (run) => run(work(ms)));
   return now;
 }
 
@@ -54,7 +54,8 @@ test.each([
   [1_000, 1],
 ])("%i reads of %i ms leave the turns short", async (count, ms) => {
   await many(count, () => read(ms));
-  expect(now).toBe(count * ms);
+  // A long read may have to repeat its first slice.
+  expect(now).toBeLessThanOrEqual(count * (ms + Math.min(ms - 1, TURN_MS / 2)));
   expect(await measuredTurn()).toBeGreaterThanOrEqual(TURN_MS);
   expect(longestTurn).toBeLessThanOrEqual(TURN_MS * 1.5);
 });
@@ -101,11 +102,38 @@ test.each([1, 3, 20])(
   },
 );
 
-test("a read whose client has gone while it waited does not begin", async () => {
-  const client = { isOver: false };
-  const begun = beginRead(client);
-  client.isOver = true;
-  await expect(begun).rejects.toThrow("context canceled");
+test("only a few long reads keep a store at a time, and they end in order", async () => {
+  let [running, most] = [0, 0];
+  const ends = await many(50, async () => {
+    await carryOutRead({ client: { isOver: false } }, async (run) => {
+      most = Math.max(most, (running += 1));
+      await run(work(30)).finally(() => (running -= 1));
+    });
+    return now;
+  });
+  // One more is in its first slice.
+  expect(most).toBe(LONG_READS_MAX + 1);
+  expect(ends).toEqual(ends.toSorted((a, b) => a - b));
+});
+
+test.each([
+  ["before its first slice", 0, 0],
+  ["between its slices", 0, 50],
+  ["while it waits for a place", LONG_READS_MAX, 150],
+])("a read ends if its client goes %s", async (_, before, goneAt) => {
+  // With more rounds than places, a place that is not given back would show.
+  for (let round = 0; round <= LONG_READS_MAX; round++) {
+    const start = now;
+    const others = many(before, () => read(100));
+    const client = {
+      get isOver() {
+        return now - start >= goneAt;
+      },
+    };
+    await expect(carryOutRead({ client }, (run) => run(work(1_000)))).rejects.toThrow("context canceled");
+    await others;
+    expect(now - start).toBeLessThanOrEqual(Math.max(goneAt, before * 100) + TURN_MS / 2);
+  }
 });
 
 test("the result of a write does not wait behind reads", async () => {

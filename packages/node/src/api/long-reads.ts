@@ -1,0 +1,69 @@
+/**
+ * Runs reads in the [time that they share](time-slices.ts).
+ *
+ * A read keeps the store that it began with, and so the data that writes have replaced since. Therefore only a few reads may last
+ * longer than one slice at a time. Another one that turns out to be that long drops what it has, waits for a place, and begins again.
+ */
+
+import { Turnstile } from "../server/turnstile.ts";
+import type { Slices } from "../store/index.ts";
+import { CANCELLED, StatusError } from "./status.ts";
+import { firstSlice, hasTime, nextSlice } from "./time-slices.ts";
+import type { UnaryContext } from "./transport/transport.ts";
+
+export const LONG_READS_MAX = 8;
+
+/**
+ * Runs a part of some work, over as many turns of the event loop as necessary. `onRead` is called with the number of bytes that were
+ * read since its last call, and may throw to end the work.
+ */
+export type Run = <T>(slices: Slices<T>, onRead?: (bytes: number) => void) => Promise<T>;
+
+export type ReadOptions = {
+  /** The read ends with an error once this client no longer waits for it. */
+  readonly client: Pick<UnaryContext, "isOver">;
+  /** Whether it is known to be so short that it can begin at once. */
+  readonly isShort?: boolean;
+};
+
+// A process has one heap, so all its members share these.
+const places = new Turnstile(LONG_READS_MAX);
+
+/** Ends the first attempt of a read. */
+const NO_PLACE = new Error("Too many long reads are running.");
+
+/** Resolves with the result of `read`, which may be called twice. It has to take the newest store itself, and let errors pass. */
+export async function carryOutRead<T>({ client, isShort }: ReadOptions, read: (run: Run) => Promise<T>): Promise<T> {
+  let hasPlace = false;
+  const demandClient = (): void => {
+    if (client.isOver) throw new StatusError(CANCELLED);
+  };
+  const run: Run = async (slices, onRead) => {
+    for (;;) {
+      const slice = slices.next();
+      if (slice.done === true) return slice.value;
+      if (slice.value !== undefined) onRead?.(slice.value);
+      if (hasTime()) continue;
+      hasPlace ||= places.tryEnter();
+      if (!hasPlace) throw NO_PLACE;
+      await nextSlice();
+      demandClient();
+    }
+  };
+  try {
+    if (isShort !== true) {
+      await firstSlice();
+      demandClient();
+    }
+    return await read(run);
+  } catch (error) {
+    if (error !== NO_PLACE) throw error;
+    await places.enter();
+    hasPlace = true;
+    await nextSlice();
+    demandClient();
+    return await read(run);
+  } finally {
+    if (hasPlace) places.leave();
+  }
+}
