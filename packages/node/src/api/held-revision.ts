@@ -3,7 +3,7 @@ import { compactedOf } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
 
 /** How long in milliseconds an answer may keep replaced data in memory. */
-const KEPT_MS = 5_000;
+export const KEPT_MS = 5_000;
 
 /**
  * A revision that stays readable for a client until its long answer is sent, whatever is compacted. At first, it is read from the

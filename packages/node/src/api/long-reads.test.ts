@@ -35,7 +35,7 @@ function* work(ms: number): Slices<void> {
 
 /** Resolves with the time at which a read of so many milliseconds has ended. */
 async function read(ms: number): Promise<number> {
-  await carryOutRead({ client: { isOver: false } }, (run) => run(work(ms)));
+  await carryOutRead({ client: { isOver: false } }, ({ run }) => run(work(ms)));
   return now;
 }
 
@@ -105,7 +105,7 @@ test.each([1, 3, 20])(
 test("only a few long reads keep a store at a time, and they end in order", async () => {
   let [running, most] = [0, 0];
   const ends = await many(50, async () => {
-    await carryOutRead({ client: { isOver: false } }, async (run) => {
+    await carryOutRead({ client: { isOver: false } }, async ({ run }) => {
       most = Math.max(most, (running += 1));
       await run(work(30)).finally(() => (running -= 1));
     });
@@ -130,10 +130,34 @@ test.each([
         return now - start >= goneAt;
       },
     };
-    await expect(carryOutRead({ client }, (run) => run(work(1_000)))).rejects.toThrow("context canceled");
+    await expect(carryOutRead({ client }, ({ run }) => run(work(1_000)))).rejects.toThrow("context canceled");
     await others;
     expect(now - start).toBeLessThanOrEqual(Math.max(goneAt, before * 100) + TURN_MS / 2);
   }
+});
+
+test("a read can keep its place after it has returned, and gives up only that one", async () => {
+  const kept = (ms: number) =>
+    carryOutRead({ client: { isOver: false } }, async ({ run, keepPlace }) => {
+      await run(work(ms));
+      return keepPlace();
+    });
+  const leaves = await many(LONG_READS_MAX, () => kept(20));
+  const later: (() => void)[] = [];
+  const both = many(2, async () => later.push(await kept(20)));
+  const settled = async (): Promise<number> => {
+    for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate);
+    return later.length;
+  };
+  // A short read has no place.
+  (await kept(1))();
+  expect(await settled()).toBe(0);
+  leaves[0]?.();
+  leaves[0]?.();
+  expect(await settled()).toBe(1);
+  for (const leave of leaves) leave();
+  await both;
+  for (const leave of later) leave();
 });
 
 test("the result of a write does not wait behind reads", async () => {

@@ -19,6 +19,12 @@ export const LONG_READS_MAX = 8;
  */
 export type Run = <T>(slices: Slices<T>, onRead?: (bytes: number) => void) => Promise<T>;
 
+export type Reading = {
+  readonly run: Run;
+  /** Keeps the read's place after it has returned, if it has one. Returns a function that gives it up, and may be called again. */
+  readonly keepPlace: () => () => void;
+};
+
 export type ReadOptions = {
   /** The read ends with an error once this client no longer waits for it. */
   readonly client: Pick<UnaryContext, "isOver">;
@@ -33,7 +39,10 @@ const places = new Turnstile(LONG_READS_MAX);
 const NO_PLACE = new Error("Too many long reads are running.");
 
 /** Resolves with the result of `read`, which may be called twice. It has to take the newest store itself, and let errors pass. */
-export async function carryOutRead<T>({ client, isShort }: ReadOptions, read: (run: Run) => Promise<T>): Promise<T> {
+export async function carryOutRead<T>(
+  { client, isShort }: ReadOptions,
+  read: (reading: Reading) => Promise<T>,
+): Promise<T> {
   let hasPlace = false;
   const demandClient = (): void => {
     if (client.isOver) throw new StatusError(CANCELLED);
@@ -50,19 +59,27 @@ export async function carryOutRead<T>({ client, isShort }: ReadOptions, read: (r
       demandClient();
     }
   };
+  const keepPlace = (): (() => void) => {
+    let isKept = hasPlace;
+    hasPlace = false;
+    return () => {
+      if (isKept) places.leave();
+      isKept = false;
+    };
+  };
   try {
     if (isShort !== true) {
       await firstSlice();
       demandClient();
     }
-    return await read(run);
+    return await read({ run, keepPlace });
   } catch (error) {
     if (error !== NO_PLACE) throw error;
     await places.enter();
     hasPlace = true;
     await nextSlice();
     demandClient();
-    return await read(run);
+    return await read({ run, keepPlace });
   } finally {
     if (hasPlace) places.leave();
   }

@@ -7,6 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { afterEach, expect, test } from "vitest";
 import { del, put, txn } from "../store/testing/requests.ts";
 import { loadDefinition } from "./definition.ts";
+import { LONG_READS_MAX } from "./long-reads.ts";
 import { ApiClient } from "./testing/client.ts";
 import { openGrpcJs } from "./testing/grpc-js.ts";
 import { serve } from "./testing/serve.ts";
@@ -142,6 +143,20 @@ test("have no more memory than allowed if clients take them slowly", async () =>
   try {
     // Two of them fit into memory. The others are read while they are sent, and follow the store.
     await expect.poll(() => served.backend.listeners).toBe(listeners + 2);
+  } finally {
+    for (const { end } of waiting) end();
+  }
+});
+
+test("are sent a few at a time, but clients that don't read keep no other waiting", async () => {
+  const served = await filled(ROOM);
+  useSlowClock();
+  const { listeners } = served.backend;
+  const waiting = Array.from({ length: LONG_READS_MAX + 1 }, () => requested(served, all));
+  try {
+    await Promise.all(waiting.map(({ stream }) => once(stream, "response")));
+    // The last one has got the place of one that follows the store.
+    expect(served.backend.listeners).toBeGreaterThan(listeners);
   } finally {
     for (const { end } of waiting) end();
   }

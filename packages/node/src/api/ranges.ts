@@ -21,7 +21,7 @@ import { HeldRevision } from "./held-revision.ts";
 import { bytesOfKeyValue, encodedKeyValues, encodeSome } from "./key-values.ts";
 import { longMessage } from "./long-message.ts";
 import { carryOutRead } from "./long-reads.ts";
-import type { Run } from "./long-reads.ts";
+import type { Reading, Run } from "./long-reads.ts";
 import type { ApiMember } from "./member.ts";
 import { joined, partOf } from "./message-parts.ts";
 import type { Part } from "./message-parts.ts";
@@ -38,15 +38,16 @@ const LARGE_BYTES = 1024 * 1024;
 /** Reads a range of the newest store. */
 export function readRange(member: ApiMember, op: RangeOp, client: UnaryContext): Promise<RangeResponse | Encoded> {
   const isShort = isShortRead(member.backend.store(), op);
-  return carryOutRead({ client, isShort }, (run) => answerTo(member, op, client, run));
+  return carryOutRead({ client, isShort }, (reading) => answerTo(member, op, client, reading));
 }
 
 async function answerTo(
   member: ApiMember,
   op: RangeOp,
   client: UnaryContext,
-  run: Run,
+  reading: Reading,
 ): Promise<RangeResponse | Encoded> {
+  const { run } = reading;
   const store = member.backend.store();
   try {
     return await wholeAnswer(member, store, op, client, run);
@@ -55,7 +56,7 @@ async function answerTo(
     const revision = op.revision > 0 ? op.revision : store.revision;
     const held = new HeldRevision(member.backend, store, revision);
     const part = await rangePart(member, held, { ...op, revision }, member.header(store.revision), run);
-    return longMessage(member, "/etcdserverpb.KV/Range", held, part);
+    return longMessage(member, "/etcdserverpb.KV/Range", held, part, { client, reading });
   }
 }
 

@@ -9,7 +9,7 @@ import { HeldRevision } from "./held-revision.ts";
 import { NO_REVISION } from "./inner-headers.ts";
 import { longMessage } from "./long-message.ts";
 import { carryOutRead } from "./long-reads.ts";
-import type { Run } from "./long-reads.ts";
+import type { Reading, Run } from "./long-reads.ts";
 import { done, resultOf } from "./member.ts";
 import type { ApiMember } from "./member.ts";
 import { fieldOf } from "./message-parts.ts";
@@ -23,10 +23,16 @@ import type { UnaryContext } from "./transport/transport.ts";
 /** Carries out a transaction without changes on the newest store. */
 export function readTxn(member: ApiMember, op: TxnOp, client: UnaryContext): Promise<TxnResponse | Encoded> {
   const isShort = isShortRead(member.backend.store(), op);
-  return carryOutRead({ client, isShort }, (run) => answerTo(member, op, client, run));
+  return carryOutRead({ client, isShort }, (reading) => answerTo(member, op, client, reading));
 }
 
-async function answerTo(member: ApiMember, op: TxnOp, client: UnaryContext, run: Run): Promise<TxnResponse | Encoded> {
+async function answerTo(
+  member: ApiMember,
+  op: TxnOp,
+  client: UnaryContext,
+  reading: Reading,
+): Promise<TxnResponse | Encoded> {
+  const { run } = reading;
   const store = member.backend.store();
   try {
     return await wholeAnswer(member, store, op, client, run);
@@ -35,7 +41,7 @@ async function answerTo(member: ApiMember, op: TxnOp, client: UnaryContext, run:
     const reads = await run(readsOf(store, op));
     const held = new HeldRevision(member.backend, store, oldestIn(reads, store.revision));
     const part = await readsPart(member, held, reads, store.revision, member.header(store.revision), run);
-    return longMessage(member, "/etcdserverpb.KV/Txn", held, part);
+    return longMessage(member, "/etcdserverpb.KV/Txn", held, part, { client, reading });
   }
 }
 

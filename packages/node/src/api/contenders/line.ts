@@ -124,7 +124,7 @@ export class Line {
         return isUnused();
       },
     };
-    this.#keep(await carryOutRead({ client }, (run) => run(oldestIn(this.#member.backend.store(), this.keys))));
+    this.#keep(await carryOutRead({ client }, ({ run }) => run(oldestIn(this.#member.backend.store(), this.keys))));
   }
 
   /** Tells each waiter when its turn has come, as long as there are any. */

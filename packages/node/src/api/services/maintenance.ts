@@ -55,12 +55,12 @@ export function maintenanceMethods(member: ApiMember): readonly NamedMethod[] {
     ),
 
     voterUnary<object, HashResponse>(member, { service, method: "Hash" }, async (_, __, client) => {
-      const { header, hash } = await carryOutRead({ client }, (run) => hashAt(member, 0, run));
+      const { header, hash } = await carryOutRead({ client }, ({ run }) => hashAt(member, 0, run));
       return { header, hash };
     }),
 
     voterUnary<HashKVRequest, HashKVResponse>(member, { service, method: "HashKV" }, ({ revision }, _, client) =>
-      carryOutRead({ client }, (run) => hashAt(member, atLeastZero(numberOf(revision)), run)),
+      carryOutRead({ client }, ({ run }) => hashAt(member, atLeastZero(numberOf(revision)), run)),
     ),
 
     snapshotMethod(member),
