@@ -102,6 +102,11 @@ test.each([1, 3, 20])(
   },
 );
 
+test("a read that is known to be long repeats nothing", async () => {
+  await many(50, () => carryOutRead({ client: { isOver: false }, length: "long" }, ({ run }) => run(work(30))));
+  expect(now).toBe(50 * 30);
+});
+
 test("only a few long reads keep a store at a time, and they end in order", async () => {
   let [running, most] = [0, 0];
   const ends = await many(50, async () => {

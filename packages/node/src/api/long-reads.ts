@@ -6,7 +6,7 @@
  */
 
 import { Turnstile } from "../server/turnstile.ts";
-import type { Slices } from "../store/index.ts";
+import type { ReadLength, Slices } from "../store/index.ts";
 import { CANCELLED, StatusError } from "./status.ts";
 import { firstSlice, hasTime, nextSlice } from "./time-slices.ts";
 import type { UnaryContext } from "./transport/transport.ts";
@@ -28,8 +28,8 @@ export type Reading = {
 export type ReadOptions = {
   /** The read ends with an error once this client no longer waits for it. */
   readonly client: Pick<UnaryContext, "isOver">;
-  /** Whether it is known to be so short that it can begin at once. */
-  readonly isShort?: boolean;
+  /** A short read begins at once, and a long one only when it has a place. */
+  readonly length?: ReadLength;
 };
 
 // A process has one heap, so all its members share these.
@@ -40,7 +40,7 @@ const NO_PLACE = new Error("Too many long reads are running.");
 
 /** Resolves with the result of `read`, which may be called twice. It has to take the newest store itself, and let errors pass. */
 export async function carryOutRead<T>(
-  { client, isShort }: ReadOptions,
+  { client, length = "unknown" }: ReadOptions,
   read: (reading: Reading) => Promise<T>,
 ): Promise<T> {
   let hasPlace = false;
@@ -67,19 +67,23 @@ export async function carryOutRead<T>(
       isKept = false;
     };
   };
+  const inPlace = async (): Promise<T> => {
+    await places.enter();
+    hasPlace = true;
+    await nextSlice();
+    demandClient();
+    return await read({ run, keepPlace });
+  };
   try {
-    if (isShort !== true) {
+    if (length === "long") return await inPlace();
+    if (length === "unknown") {
       await firstSlice();
       demandClient();
     }
     return await read({ run, keepPlace });
   } catch (error) {
     if (error !== NO_PLACE) throw error;
-    await places.enter();
-    hasPlace = true;
-    await nextSlice();
-    demandClient();
-    return await read({ run, keepPlace });
+    return await inPlace();
   } finally {
     if (hasPlace) places.leave();
   }

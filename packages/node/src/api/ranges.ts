@@ -3,7 +3,7 @@
 import {
   countNow,
   eachKeyNow,
-  isShortRead,
+  lengthOfRead,
   isSorted,
   keysInParts,
   leastBytesOf,
@@ -37,8 +37,8 @@ const LARGE_BYTES = 1024 * 1024;
 
 /** Reads a range of the newest store. */
 export function readRange(member: ApiMember, op: RangeOp, client: UnaryContext): Promise<RangeResponse | Encoded> {
-  const isShort = isShortRead(member.backend.store(), op);
-  return carryOutRead({ client, isShort }, (reading) => answerTo(member, op, client, reading));
+  const length = lengthOfRead(member.backend.store(), op);
+  return carryOutRead({ client, length }, (reading) => answerTo(member, op, client, reading));
 }
 
 async function answerTo(

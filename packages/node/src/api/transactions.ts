@@ -1,6 +1,6 @@
 /** Transactions that only read. */
 
-import { isShortRead, readsOf, storeMachine, workOut } from "../store/index.ts";
+import { lengthOfRead, readsOf, storeMachine, workOut } from "../store/index.ts";
 import type { Reads, StoreState } from "../store/index.ts";
 import type { TxnOp } from "../store/types.ts";
 import { NoRoomError } from "./answer-room.ts";
@@ -22,8 +22,8 @@ import type { UnaryContext } from "./transport/transport.ts";
 
 /** Carries out a transaction without changes on the newest store. */
 export function readTxn(member: ApiMember, op: TxnOp, client: UnaryContext): Promise<TxnResponse | Encoded> {
-  const isShort = isShortRead(member.backend.store(), op);
-  return carryOutRead({ client, isShort }, (reading) => answerTo(member, op, client, reading));
+  const length = lengthOfRead(member.backend.store(), op);
+  return carryOutRead({ client, length }, (reading) => answerTo(member, op, client, reading));
 }
 
 async function answerTo(

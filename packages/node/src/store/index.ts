@@ -17,7 +17,8 @@ export { withMembers } from "./members.ts";
 export { isCrowdedFor, leastBytesOf, reachAtWorst, reachOf } from "./reach.ts";
 export { passWorkOf, scansIn, scanWorkOf } from "./scans.ts";
 export { receivedChunk, sentChunk } from "./sent-chunks.ts";
-export { isShortRead } from "./short-read.ts";
+export { lengthOfRead } from "./read-length.ts";
+export type { ReadLength } from "./read-length.ts";
 export { contentOf, pageOf, pagesOf, withChunksOf } from "./snapshot.ts";
 export { alarmsOf, compactedOf, keyCountOf, keysFrom, leaseGrantOf, leaseOf, leasesOf, leaseTtlOf } from "./state.ts";
 export {

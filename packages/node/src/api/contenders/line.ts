@@ -8,7 +8,7 @@
 
 import { setImmediate as turn } from "node:timers/promises";
 import { Queue } from "../../queue.ts";
-import { countNow, isShortRead, keyOf, keysInParts, revisionOf, whole } from "../../store/index.ts";
+import { countNow, keyOf, keysInParts, lengthOfRead, revisionOf, whole } from "../../store/index.ts";
 import type { Slices, StoreState } from "../../store/index.ts";
 import type { Bytes, KeyRange, KeyValue, RangeOp } from "../../store/types.ts";
 import { carryOutRead } from "../long-reads.ts";
@@ -71,7 +71,7 @@ export class Line {
     const store = this.#member.backend.store();
     const known = this.#firstKept(store);
     if (known !== null || countNow(store, this.keys) === 0) return known;
-    if (!isShortRead(store, { ...BY_AGE, ...this.keys })) return "unknown";
+    if (lengthOfRead(store, { ...BY_AGE, ...this.keys }) !== "short") return "unknown";
     this.#keep(whole(oldestIn(store, this.keys)));
     return this.#firstKept(store);
   }

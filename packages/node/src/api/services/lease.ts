@@ -63,7 +63,7 @@ export function leaseMethods(member: ApiMember): readonly NamedMethod[] {
         const life = isPositive(id) ? await backend.leaseLife(id) : null;
         // The leader's answer reflects its applied state, so the keys must be at least as new.
         await backend.linearize();
-        return await carryOutRead({ client, isShort: !keys }, async ({ run }) => {
+        return await carryOutRead({ client, length: keys ? "unknown" : "short" }, async ({ run }) => {
           const [store, unknown] = [backend.store(), { header: member.header(), ID, TTL: -1, grantedTTL: 0, keys: [] }];
           if (life === null || leaseTtlOf(store, id) === null) return unknown;
           const response = { ...unknown, TTL: life.ttl, grantedTTL: life.grantedTtl };

@@ -1,4 +1,4 @@
-/** Finds the reads that take about as long as a put. They need not wait behind long ones. */
+/** What is known beforehand of how long a read takes. */
 
 import { byKey } from "./orders.ts";
 import { bytesSearched } from "./reach.ts";
@@ -8,12 +8,20 @@ import { bytesAround, rank } from "./tree/read.ts";
 import type { KeyRange, StoreOp } from "./types.ts";
 import { countNow } from "./versions.ts";
 
-/** A short read goes through at most so many keys, in leaves of this size together. */
+/** A short read goes through at most so many of the newest keys, in leaves of this size together. */
 const [KEYS_MAX, BYTES_MAX] = [32, 96 * 1024];
 
-/** Whether an operation reads only a few small keys, at the newest revision. Costs O(log n) for each of its first parts. */
-export function isShortRead(state: StoreState, op: StoreOp): boolean {
-  return keysLeft(state, op, KEYS_MAX) >= 0;
+/** From this number of keys on, a read takes several milliseconds. */
+const MANY_KEYS = 5_000;
+
+/** A short read takes about as long as a put. */
+export type ReadLength = "short" | "unknown" | "long";
+
+/** Costs O(log n) for each of the operation's first parts, and reads no large value. */
+export function lengthOfRead(state: StoreState, op: StoreOp): ReadLength {
+  if (keysLeft(state, op, KEYS_MAX) >= 0) return "short";
+  const readsAll = op.type === "range" && !endsEarly(op) && op.revision <= 0;
+  return readsAll && bytesSearched(state, op) === 0 && countNow(state, op) >= MANY_KEYS ? "long" : "unknown";
 }
 
 /** What is left of so many keys after `op`. Negative if it is not short. Both branches of a transaction count. */
