@@ -1,13 +1,10 @@
 /** One revision for several watchers, some of which get the same bytes: each receives its own events under its own id. */
 
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { put } from "../../store/testing/requests.ts";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { ApiClient } from "../testing/client.ts";
 import type { ApiStream } from "../testing/client.ts";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
-import { useSlowClock } from "../testing/slow-clock.ts";
-import { WatchSession } from "./session.ts";
 
 let served: Served;
 let client: ApiClient;
@@ -48,30 +45,15 @@ async function watching(...keys: readonly string[]): Promise<ApiStream> {
 test("events of one revision reach the right watchers, whatever others watch", async () => {
   const watches = [];
   for (const keys of [["a"], ["a"], ["b"], ["", "a"], ["a", "a"]]) watches.push(await watching(...keys));
-  served.backend.apply([{ type: "txn", compare: [], success: [put("a", "1"), put("b", "1")], failure: [] }]);
+  const put = (key: string) =>
+    ({ type: "put", key, value: "1", lease: "0", prevKv: false, ignoreValue: false, ignoreLease: false }) as const;
+  served.backend.apply([{ type: "txn", compare: [], success: [put("a"), put("b")], failure: [] }]);
   const expected = [["0: a"], ["0: a"], ["0: b"], ["0: a b", "1: a"], ["0: a", "1: a"]];
   for (const [at, watch] of watches.entries()) {
     await watch.until(() => told(watch).length >= (expected[at]?.length ?? 0));
     expect([...told(watch)].sort()).toEqual(expected[at]);
     watch.cancel();
   }
-});
-
-test("very many watchers get their events over several turns, each in order", async () => {
-  const watch = await watching(...Array<string>(1_000).fill("a"));
-  const deliveries = vi.spyOn(WatchSession.prototype, "deliver");
-  onTestFinished(() => deliveries.mockRestore());
-  useSlowClock();
-  served.backend.apply([put("a", "1")]);
-  while (deliveries.mock.calls.length === 0) await new Promise(setImmediate);
-  expect(deliveries.mock.calls.length).toBeLessThan(1_000);
-  served.backend.apply([put("a", "2")]);
-  const responses = (await watch.take(3_000)).slice(1_000);
-  const expected = ["2", "3"].flatMap((revision) =>
-    Array.from({ length: 1_000 }, (_, id) => ({ watch_id: `${id}`, events: [{ kv: { mod_revision: revision } }] })),
-  );
-  expect(responses).toMatchObject(expected);
-  watch.cancel();
 });
 
 test("a revision with very many events is one response, also for watchers that come while it is delivered, or later", async () => {

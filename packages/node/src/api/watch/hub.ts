@@ -6,12 +6,12 @@
  * behind. Either way a watcher receives its events in the order of revisions, each once, since it is in only one of the two
  * places and `next` is its next revision.
  *
- * A single command can change all keys, or concern all watchers. Both ways therefore work in slices, with turns of the event loop between them.
+ * A single command can change all keys. Both ways therefore work in slices, with turns of the event loop between them.
  */
 
 import type { Backend } from "../../server/backend.ts";
 import { StorageError } from "../../storage/error.ts";
-import { compactedOf, eventsSince, Pace, revisionOf } from "../../store/index.ts";
+import { compactedOf, eventsSince, revisionOf } from "../../store/index.ts";
 import type { Bytes, Events, Slices, StoreState } from "../../store/index.ts";
 import { TURN_MS } from "../time-slices.ts";
 import { EncodedEvent, Joiner, LatestResponse } from "./responses.ts";
@@ -221,7 +221,6 @@ export class WatchHub {
       if (step === "halted") return;
       if (step === "done") this.#delivery = null;
       else if (performance.now() >= end) {
-        this.latest.forget();
         this.#deliveryTurn = setImmediate(() => this.#deliverInTurns());
         return;
       }
@@ -254,9 +253,7 @@ export class WatchHub {
       dispatch.take(part, this.#synced);
       yield;
     }
-    const pace = new Pace();
     for (const [watcher, revisions] of dispatch.found) {
-      if (pace.onRead(revisions.reduce((sum, { bytes }) => sum + bytes, 0)) !== null) yield;
       // It may have been canceled in the meantime.
       if (!this.#synced.has(watcher)) continue;
       const rest = watcher.session.deliver(watcher, revisions, revisionOf(store));
