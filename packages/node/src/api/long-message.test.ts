@@ -9,7 +9,7 @@ import { TEST_LIMITS } from "./testing/serve.ts";
 afterEach(() => void vi.useRealTimers());
 
 test.each(["its call is closed", "its client is slow", "some seconds have passed"] as const)(
-  "an answer keeps its place among the long reads until %s",
+  "an answer keeps its place for sending until %s",
   (end) => {
     vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
     const backend = new TestBackend();
@@ -17,7 +17,7 @@ test.each(["its call is closed", "its client is slow", "some seconds have passed
     const [leave, onClosed] = [vi.fn(), vi.fn()];
     const call = {
       client: { isOver: false, metadata: () => undefined, onClosed },
-      reading: { run: vi.fn(), keepPlace: () => leave },
+      reading: { run: vi.fn(), demandSendingPlace: vi.fn(), keepSendingPlace: () => leave },
     };
     const held = new HeldRevision(backend, backend.store(), 1);
     const { answer } = longMessage(member, "/path", held, partOf(Buffer.from("answer")), call);

@@ -12,8 +12,8 @@ import type { UnaryContext } from "./transport/transport.ts";
 export const MESSAGE_BYTES_MAX: number = 2 ** 31 - 1;
 
 /**
- * An answer that is read from `held` while it is sent. It keeps its place among the long reads at first, so that hundreds are not sent at
- * once. It gives that up if its client is slow, or after some seconds.
+ * An answer that is read from `held` while it is sent. It keeps its place for sending at first, so that hundreds are not sent at once.
+ * It gives that up if its client stops reading, or after some seconds.
  *
  * @throws StatusError if clients can't receive one of this size
  */
@@ -25,7 +25,7 @@ export function longMessage(
   { client, reading }: { readonly client: UnaryContext; readonly reading: Reading },
 ): Encoded {
   if (bytes > MESSAGE_BYTES_MAX) throw messageTooLarge(bytes, MESSAGE_BYTES_MAX);
-  const leavePlace = reading.keepPlace();
+  const leavePlace = reading.keepSendingPlace();
   const timer = setTimeout(leavePlace, KEPT_MS).unref();
   client.onClosed(() => {
     clearTimeout(timer);

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import type { Slices } from "../store/index.ts";
-import { carryOutRead, LONG_READS_MAX } from "./long-reads.ts";
+import { carryOutRead, PLACES } from "./long-reads.ts";
 import { inOwnTurns } from "./result-parts.ts";
 import { hasTime, TURN_MS } from "./time-slices.ts";
 
@@ -26,6 +26,8 @@ afterEach(async () => {
   vi.restoreAllMocks();
 });
 
+const PATIENT = { isOver: false, onClosed: () => undefined };
+
 function* work(ms: number): Slices<void> {
   for (let done = 0; done < ms; done++) {
     if (done > 0) yield;
@@ -35,7 +37,7 @@ function* work(ms: number): Slices<void> {
 
 /** Resolves with the time at which a read of so many milliseconds has ended. */
 async function read(ms: number): Promise<number> {
-  await carryOutRead({ client: { isOver: false } }, ({ run }) => run(work(ms)));
+  await carryOutRead({ client: PATIENT }, ({ run }) => run(work(ms)));
   return now;
 }
 
@@ -103,34 +105,35 @@ test.each([1, 3, 20])(
 );
 
 test("a read that is known to be long repeats nothing", async () => {
-  await many(50, () => carryOutRead({ client: { isOver: false }, length: "long" }, ({ run }) => run(work(30))));
+  await many(50, () => carryOutRead({ client: PATIENT, length: "long" }, ({ run }) => run(work(30))));
   expect(now).toBe(50 * 30);
 });
 
 test("only a few long reads keep a store at a time, and they end in order", async () => {
   let [running, most] = [0, 0];
   const ends = await many(50, async () => {
-    await carryOutRead({ client: { isOver: false } }, async ({ run }) => {
+    await carryOutRead({ client: PATIENT }, async ({ run }) => {
       most = Math.max(most, (running += 1));
       await run(work(30)).finally(() => (running -= 1));
     });
     return now;
   });
   // One more is in its first slice.
-  expect(most).toBe(LONG_READS_MAX + 1);
+  expect(most).toBe(PLACES + 1);
   expect(ends).toEqual(ends.toSorted((a, b) => a - b));
 });
 
 test.each([
   ["before its first slice", 0, 0],
   ["between its slices", 0, 50],
-  ["while it waits for a place", LONG_READS_MAX, 150],
+  ["while it waits for a place", PLACES, 150],
 ])("a read ends if its client goes %s", async (_, before, goneAt) => {
   // With more rounds than places, a place that is not given back would show.
-  for (let round = 0; round <= LONG_READS_MAX; round++) {
+  for (let round = 0; round <= PLACES; round++) {
     const start = now;
     const others = many(before, () => read(100));
     const client = {
+      ...PATIENT,
       get isOver() {
         return now - start >= goneAt;
       },
@@ -141,27 +144,57 @@ test.each([
   }
 });
 
-test("a read can keep its place after it has returned, and gives up only that one", async () => {
-  const kept = (ms: number) =>
-    carryOutRead({ client: { isOver: false } }, async ({ run, keepPlace }) => {
-      await run(work(ms));
-      return keepPlace();
+test("a read that waits for a place ends as soon as its call is closed, and takes none", async () => {
+  for (let round = 0; round <= PLACES; round++) {
+    const others = many(PLACES, () => read(100));
+    const start = now;
+    while (now - start < 100) await new Promise(setImmediate);
+    let close = (): void => undefined;
+    const client = { isOver: false, onClosed: (listener: () => void) => void (close = listener) };
+    const waiting = carryOutRead({ client, length: "long" }, ({ run }) => run(work(10)));
+    const closedAt = now;
+    close();
+    await expect(waiting).rejects.toThrow("context canceled");
+    expect(now - closedAt).toBeLessThanOrEqual(TURN_MS);
+    await others;
+  }
+});
+
+test("a read that seemed short gets a slice before it has to wait for a place", async () => {
+  const others = many(PLACES, () => read(200));
+  while (now < 100) await new Promise(setImmediate);
+  await new Promise(setImmediate);
+  const start = now;
+  await carryOutRead({ client: PATIENT, length: "short" }, ({ run }) => run(work(3)));
+  expect(now - start).toBeLessThanOrEqual(2 * TURN_MS);
+  await others;
+});
+
+test("answers that are being sent keep others of their kind waiting, but no other read", async () => {
+  const sent = () =>
+    carryOutRead({ client: PATIENT }, async ({ run, demandSendingPlace, keepSendingPlace }) => {
+      await run(work(10));
+      demandSendingPlace();
+      return keepSendingPlace();
     });
-  const leaves = await many(LONG_READS_MAX, () => kept(20));
+  const leaves = await many(PLACES, sent);
   const later: (() => void)[] = [];
-  const both = many(2, async () => later.push(await kept(20)));
-  const settled = async (): Promise<number> => {
-    for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate);
-    return later.length;
-  };
-  // A short read has no place.
-  (await kept(1))();
-  expect(await settled()).toBe(0);
+  const all = many(2 * PLACES, async () => later.push(await sent()));
+  await read(1_000);
+  await carryOutRead({ client: PATIENT, length: "short" }, ({ demandSendingPlace }) =>
+    Promise.resolve(demandSendingPlace()),
+  );
+  expect(later).toHaveLength(0);
   leaves[0]?.();
   leaves[0]?.();
-  expect(await settled()).toBe(1);
+  await read(1_000);
+  expect(later).toHaveLength(1);
   for (const leave of leaves) leave();
-  await both;
+  while (later.length < 2 * PLACES) {
+    for (const leave of later) leave();
+    await new Promise(setImmediate);
+  }
+  await all;
   for (const leave of later) leave();
 });
 

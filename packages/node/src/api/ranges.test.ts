@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import { afterEach, expect, test } from "vitest";
 import { del, put, txn } from "../store/testing/requests.ts";
 import { loadDefinition } from "./definition.ts";
-import { LONG_READS_MAX } from "./long-reads.ts";
+import { PLACES } from "./long-reads.ts";
 import { ApiClient } from "./testing/client.ts";
 import { openGrpcJs } from "./testing/grpc-js.ts";
 import { serve } from "./testing/serve.ts";
@@ -152,7 +152,7 @@ test("are sent a few at a time, but clients that don't read keep no other waitin
   const served = await filled(ROOM);
   useSlowClock();
   const { listeners } = served.backend;
-  const waiting = Array.from({ length: LONG_READS_MAX + 1 }, () => requested(served, all));
+  const waiting = Array.from({ length: PLACES + 1 }, () => requested(served, all));
   try {
     await Promise.all(waiting.map(({ stream }) => once(stream, "response")));
     // The last one has got the place of one that follows the store.

@@ -53,6 +53,7 @@ async function answerTo(
     return await wholeAnswer(member, store, op, client, run);
   } catch (error) {
     if (!(error instanceof NoRoomError)) throw error;
+    reading.demandSendingPlace();
     const revision = op.revision > 0 ? op.revision : store.revision;
     const held = new HeldRevision(member.backend, store, revision);
     const part = await rangePart(member, held, { ...op, revision }, member.header(store.revision), run);

@@ -38,6 +38,7 @@ async function answerTo(
     return await wholeAnswer(member, store, op, client, run);
   } catch (error) {
     if (!(error instanceof NoRoomError)) throw error;
+    reading.demandSendingPlace();
     const reads = await run(readsOf(store, op));
     const held = new HeldRevision(member.backend, store, oldestIn(reads, store.revision));
     const part = await readsPart(member, held, reads, store.revision, member.header(store.revision), run);

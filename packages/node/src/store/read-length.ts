@@ -8,7 +8,7 @@ import { bytesAround, rank } from "./tree/read.ts";
 import type { KeyRange, StoreOp } from "./types.ts";
 import { countNow } from "./versions.ts";
 
-/** A short read goes through at most so many of the newest keys, in leaves of this size together. */
+/** A short read goes through at most so many of the newest keys. The leaves of each of its ranges have at most this size. */
 const [KEYS_MAX, BYTES_MAX] = [32, 96 * 1024];
 
 /** From this number of keys on, a read takes several milliseconds. */

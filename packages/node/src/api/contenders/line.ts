@@ -123,6 +123,8 @@ export class Line {
       get isOver() {
         return isUnused();
       },
+      // While it waits, a search takes nearly no memory.
+      onClosed: () => undefined,
     };
     this.#keep(await carryOutRead({ client }, ({ run }) => run(oldestIn(this.#member.backend.store(), this.keys))));
   }
