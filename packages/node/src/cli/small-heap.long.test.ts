@@ -77,7 +77,8 @@ test("a transaction reads more single keys than fit into the heap", async () => 
   const client = new ApiClient(new URL(await started("reads")).host);
   onTestFinished(() => client.close());
   const keys = Array.from({ length: 128 }, (_, key) => Buffer.from(`${key}`));
-  const long = Buffer.alloc(1_200_000, "v");
+  // Node keeps slightly longer strings outside of the heap.
+  const long = Buffer.alloc(1_000_000, "v");
   for (const key of keys) await client.call("KV", "Put", { key, value: long });
   const answer = await client.call("KV", "Txn", { success: keys.map((key) => ({ request_range: { key } })) });
   expect(answer).toHaveProperty("responses.127.response_range.kvs.0.value.length", long.length);
