@@ -81,6 +81,8 @@ test.each([
   ["kv/deleterange", { ...all, prev_kv: true }],
   ["lease/timetolive", { ID: 7 }],
   ["lock/lock", { name: encoded("free"), lease: 7 }],
+  // Its key comes right after the large value.
+  ["lock/lock", { name: encoded("large"), lease: 7 }],
 ])("%s %j does not wait behind long reads", async (path, body) => {
   expect(await waitsOf(path, body)).toEqual({ first: 0, next: 0 });
 });

@@ -70,8 +70,11 @@ export class Line {
   first(): KeyValue | null | "unknown" {
     const store = this.#member.backend.store();
     const known = this.#firstKept(store);
-    if (known !== null || countNow(store, this.keys) === 0) return known;
-    if (lengthOfRead(store, { ...BY_AGE, ...this.keys }) !== "short") return "unknown";
+    if (known !== null) return known;
+    const count = countNow(store, this.keys);
+    if (count === 0) return null;
+    // A free lock never waits behind reads, whatever values are beside its key.
+    if (count > 1 && lengthOfRead(store, { ...BY_AGE, ...this.keys }) !== "short") return "unknown";
     this.#keep(whole(oldestIn(store, this.keys)));
     return this.#firstKept(store);
   }
