@@ -3,7 +3,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { isSwept, Sweeper, sweptOf } from "./compact.ts";
-import { eventsSince, hashKv, isCrowdedFor, leaseOf, range, sizeOf, storeMachine } from "./index.ts";
+import { eventsSince, hashKv, isCrowdedFor, range, sizeOf, storeMachine } from "./index.ts";
+import { leaseOf } from "./testing/leases.ts";
 import type { StoreState } from "./index.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import { commands } from "./testing/arbitraries.ts";

@@ -20,7 +20,7 @@ export { receivedChunk, sentChunk } from "./sent-chunks.ts";
 export { lengthOfRead } from "./read-length.ts";
 export type { ReadLength } from "./read-length.ts";
 export { contentOf, pageOf, pagesOf, withChunksOf } from "./snapshot.ts";
-export { alarmsOf, compactedOf, keyCountOf, keysFrom, leaseGrantOf, leaseOf, leasesOf, leaseTtlOf } from "./state.ts";
+export { alarmsOf, compactedOf, keyCountOf, keysFrom, leaseGrantOf, leasesOf, leaseTtlOf } from "./state.ts";
 export {
   archivedBetween,
   changesBetween,

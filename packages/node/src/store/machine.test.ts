@@ -2,7 +2,8 @@
 
 import { describe, expect, test } from "vitest";
 import { sweptOf } from "./compact.ts";
-import { compactedOf, keyCountOf, leaseOf, leasesOf, range, revisionOf, storeMachine } from "./index.ts";
+import { compactedOf, keyCountOf, leasesOf, range, revisionOf, storeMachine } from "./index.ts";
+import { leaseOf } from "./testing/leases.ts";
 import type { StoreState } from "./index.ts";
 import type { StoreCommand } from "./types.ts";
 import { after, errorOf, run } from "./testing/run.ts";

@@ -5,7 +5,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { sweptOf } from "./compact.ts";
-import { contentOf, eventsSince, hashKv, leaseOf, leasesOf, range, revisionOf, sizeOf, storeMachine } from "./index.ts";
+import { contentOf, eventsSince, hashKv, leasesOf, range, revisionOf, sizeOf, storeMachine } from "./index.ts";
+import { leaseOf } from "./testing/leases.ts";
 import type { StoreState } from "./index.ts";
 import { Page } from "../pages/page.ts";
 import type { Runs } from "../pages/page.ts";

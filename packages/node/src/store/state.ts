@@ -121,15 +121,6 @@ export function* leasesOf(state: StoreState): Generator<LeaseId, void> {
   for (const { id } of entriesFrom(byLease, state.leases, "0")) yield id;
 }
 
-/** A lease and its keys in order, or null if there is none. `ttl` is in seconds, as granted. */
-export function leaseOf(
-  state: StoreState,
-  id: LeaseId,
-): { readonly id: LeaseId; readonly ttl: number; readonly keys: readonly Bytes[] } | null {
-  const lease = find(byLease, state.leases, id);
-  return lease === null ? null : { id, ttl: lease.ttl, keys: keysOf(state, id) };
-}
-
 /** The time to live of a lease in seconds, as granted, or null if there is none. */
 export function leaseTtlOf(state: StoreState, id: LeaseId): number | null {
   return find(byLease, state.leases, id)?.ttl ?? null;
@@ -140,12 +131,7 @@ export function leaseGrantOf(state: StoreState, id: LeaseId): number | null {
   return find(byLease, state.leases, id)?.grant ?? null;
 }
 
-/** The keys of a lease, in order. */
-function keysOf(state: StoreState, id: LeaseId): readonly Bytes[] {
-  return [...keysFrom(state, id)];
-}
-
-/** The same, one after the other. Attachments of deleted keys may be left while `deletions` has them. */
+/** The keys of a lease, in order. Attachments of deleted keys may be left while `deletions` has them. */
 export function* keysFrom(state: StoreState, id: LeaseId): Generator<Bytes, void> {
   const isCertain = state.deletions.length === 0;
   for (const { lease, key } of entriesFrom(byAttachment, state.attachments, { lease: id, key: "" })) {

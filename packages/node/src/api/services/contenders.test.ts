@@ -1,7 +1,7 @@
 /** The services Lock and Election, through the JSON gateway. The expected answers are those of etcd 3.4.23. */
 
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { leaseOf } from "../../store/index.ts";
+import { leaseOf } from "../../store/testing/leases.ts";
 import { del, put } from "../../store/testing/requests.ts";
 import { call, campaign, encoded, header, name, served, useContenders, waiting } from "../testing/contending.ts";
 import { ask, open } from "../testing/web.ts";
