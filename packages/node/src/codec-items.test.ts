@@ -2,9 +2,10 @@
 
 import type { Plain } from "@quorate/core";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { TAG } from "./codec-format.ts";
-import { CodecError, decode, encode, encodeItems, isDecoded, itemsOf } from "./codec.ts";
+import * as reader from "./codec-reader.ts";
+import { CodecError, decode, encode, EncodedItem, encodeItems, formOf, isDecoded, itemsOf } from "./codec.ts";
 
 const name = fc.constantFrom("key", "value", "lease", "\u0100", "__proto__");
 const { plain } = fc.letrec<{ plain: Plain }>((tie) => ({
@@ -80,11 +81,18 @@ function edited(item: Item, type: string, place: number, value: Plain): Item {
   return type === "head" ? item.slice(0, position) : item.slice(position);
 }
 
-test("an item that is changed without being decoded has the values and the bytes of an array with the same changes", () => {
+/** It has only some of the names, and takes no value that is true. */
+const form = formOf<Plain>(["value", "key"], (value) => value !== true);
+
+test.each<[string, (item: Item) => Item]>([
+  ["as it was read", (item) => item],
+  ["with a form", (item) => EncodedItem.inForm(item, form)],
+  ["made of an array", (item) => EncodedItem.inForm(decoded(item), form)],
+])("an item has the values and the bytes of an array with the same changes: %s", (_, itemOf) => {
   const longer = fc.array(fc.array(plain, { maxLength: 8 }), { minLength: 2, maxLength: 3 });
   fc.assert(
     fc.property(longer, edits, (value, changes) => {
-      const first = itemsIn(value);
+      const first = itemsIn(value).map(itemOf);
       const [items, arrays] = [[...first], [...value] as Item[]];
       for (const { type, item, position, value: added } of changes) {
         const at = item % value.length;
@@ -99,6 +107,32 @@ test("an item that is changed without being decoded has the values and the bytes
     }),
     { numRuns: 1_000 },
   );
+});
+
+test("a form encodes added values, unless it refuses them or they have other names", () => {
+  const values: Plain[] = [{ key: "a" }, true, { lease: "a" }, { value: { key: 1 } }];
+  const item = EncodedItem.inForm(values.slice(0, 2), form).toSpliced(2, 0, values[2]).toSpliced(3, 0, values[3]);
+  expect(values.map((_, at) => item.fieldsAt(at) !== null)).toEqual([true, false, false, true]);
+  expect(item.decoded()).toStrictEqual(values);
+});
+
+test("an item keeps its first form, which its texts need", () => {
+  const other = formOf<Plain>(["key", "value"], () => true);
+  const item = EncodedItem.inForm(EncodedItem.inForm([{ key: 1 }], form), other).toSpliced(1, 0, { value: 2 });
+  expect(item.decoded()).toStrictEqual([{ key: 1 }, { value: 2 }]);
+});
+
+test("the texts of a form are copied into a list, except for its first value", () => {
+  const item = EncodedItem.inForm(
+    [1, 2, 3, 4].map((key) => ({ value: "v", key })),
+    form,
+  );
+  const decodeAll = vi.spyOn(reader, "decodeAll");
+  const bytes = encodeItems([item, item]);
+  const values = decodeAll.mock.results.flatMap(({ value }) => value);
+  decodeAll.mockRestore();
+  expect(values).toEqual([{ value: "v", key: 1 }]);
+  expect(decode(bytes)).toStrictEqual([item.decoded(), item.decoded()]);
 });
 
 test("values that were not changed are copied as they are, without being decoded", () => {

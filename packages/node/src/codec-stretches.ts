@@ -16,6 +16,22 @@ export type Stretch = {
   readonly namesAfter: number;
 };
 
+/** Encodes single values of a list whose names of fields are known beforehand. The text of a value then fits anywhere after the first. */
+export type Form<T> = {
+  readonly names: readonly string[];
+  /**
+   * The value's bytes, one in each code unit. Null if it has to stay as it is.
+   *
+   * @throws CodecError like `encode`
+   */
+  textOf(this: void, value: T): string | null;
+};
+
+/** The texts of values in a form, joined. */
+export function stretchIn({ names }: Pick<Form<never>, "names">, text: string): Stretch {
+  return { text, names, namesBefore: names.length, namesAfter: names.length };
+}
+
 /** @throws CodecError if `encode` did not write these bytes */
 export function valuesOf({ text, names, namesBefore }: Stretch): readonly Plain[] {
   return decodeAll(bytesOf(text), text.length, names.slice(0, namesBefore));
@@ -25,6 +41,11 @@ export function valuesOf({ text, names, namesBefore }: Stretch): readonly Plain[
 let recent: { readonly source: Source; readonly values: (Plain | undefined)[] } | null = null;
 
 const fields = new Fields();
+
+/** The fields of the record at a position of the text, until the next call. */
+export function fieldsIn(text: string, at: number, names: readonly string[]): Fields {
+  return fields.begin(text, at, names);
+}
 
 /** A stretch of `count` values, which can be decoded one by one. */
 export class Source {
@@ -65,7 +86,7 @@ export class Source {
     this.#looks += 1;
     const bounds = (this.#bounds ??= boundsOf(this.stretch));
     const { text, names } = this.stretch;
-    return fields.begin(text, bounds[2 * position] ?? text.length, names);
+    return fieldsIn(text, bounds[2 * position] ?? text.length, names);
   }
 
   /** The values from the position `from` up to, but not including, `before`. */

@@ -23,14 +23,14 @@ import type { Plain } from "@quorate/core";
 import { CodecError, DEPTH_MAX, SHORT_STRING, SMALL_INTEGER, SMALL_MAX, TAG, VALUES_MAX } from "./codec-format.ts";
 import type { EncodedItem } from "./codec-items.ts";
 import { valuesOf } from "./codec-stretches.ts";
-import type { Stretch } from "./codec-stretches.ts";
+import type { Form, Stretch } from "./codec-stretches.ts";
 import { isList } from "@quorate/core/plain";
 
 export { CodecError, DEPTH_MAX, VALUES_MAX } from "./codec-format.ts";
 export { decode, decodeShared } from "./codec-reader.ts";
 export type { Fields } from "./codec-fields.ts";
-export { itemsOf } from "./codec-items.ts";
-export type { EncodedItem } from "./codec-items.ts";
+export { EncodedItem, itemsOf } from "./codec-items.ts";
+export type { Form } from "./codec-stretches.ts";
 
 /** The buffer is reused by the next call, unless a large value made it grow. */
 const SCRATCH_BYTES = 64 * 1024;
@@ -78,6 +78,23 @@ export function encodeItems(items: readonly (readonly Plain[] | EncodedItem<Plai
     else writeItem(item);
   }
   return written();
+}
+
+/**
+ * The form of values with these names of fields, in the order in which they first appear. Only those that `isEncoded` accepts are
+ * encoded in it.
+ */
+export function formOf<T extends Plain>(fields: readonly string[], isEncoded: (value: T) => boolean): Form<T> {
+  return {
+    names: fields,
+    textOf: (value) => {
+      if (!isEncoded(value)) return null;
+      begin();
+      for (const field of fields) numberName(nameOf(field));
+      writeValue(value, 2);
+      return nameCount === fields.length ? scratch.toString("latin1", 0, end) : null;
+    },
+  };
 }
 
 export function isDecoded<T>(item: readonly T[] | EncodedItem<T>): item is readonly T[] {

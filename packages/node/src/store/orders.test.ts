@@ -3,7 +3,7 @@
 import type { Plain } from "@quorate/core";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
-import { encode, isDecoded, itemsOf } from "../codec.ts";
+import { encode, EncodedItem, isDecoded, itemsOf } from "../codec.ts";
 import { partAt } from "../pages/page.ts";
 import type { Part } from "../pages/page.ts";
 import { byKey, byVersion } from "./orders.ts";
@@ -60,6 +60,9 @@ function expectSameOrder<T extends Plain, K>(order: Order<T, K>, entry: fc.Arbit
       const changed = (run: Part<T>) => run.toSpliced(place % run.length, 0, added);
       expect(encoded(runs).map(signs)).toEqual(runs.map(signs));
       expect(encoded(runs).map(changed).map(signs)).toEqual(runs.map(changed).map(signs));
+      const inForm = (run: Part<T>) => (order.form === undefined ? run : EncodedItem.inForm(run, order.form));
+      for (const some of [runs, encoded(runs)])
+        expect(some.map(inForm).map(changed).map(signs)).toEqual(runs.map(changed).map(signs));
     }),
     { numRuns: 500 },
   );

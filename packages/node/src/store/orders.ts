@@ -1,6 +1,8 @@
 /** The entries of the store's five trees, their orders and their sizes in bytes. */
 
+import { formOf } from "../codec.ts";
 import type { Bytes, KeyValue, LeaseId } from "./types.ts";
+import { LARGE_ENTRY_BYTES } from "./tree/node.ts";
 import type { Order } from "./tree/node.ts";
 
 /** A version that was replaced or deleted. It is visible at revisions below `until`. */
@@ -49,6 +51,11 @@ export const byVersion: Order<Past, VersionKey> = {
   },
   boundOf: ({ key, modRevision }) => ({ key, modRevision }),
   bytesOf: ({ kv }) => kvBytes(kv),
+  // Large versions are few for their size, and a copy would cost more than it saves.
+  form: formOf<Past>(
+    ["kv", "key", "value", "createRevision", "modRevision", "version", "lease", "until"],
+    ({ kv }) => kvBytes(kv) <= LARGE_ENTRY_BYTES,
+  ),
 };
 
 /** Identifies a change. */

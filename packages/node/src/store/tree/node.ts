@@ -10,7 +10,7 @@
  */
 
 import { InvariantViolation } from "@quorate/core";
-import type { Fields } from "../../codec.ts";
+import type { Fields, Form } from "../../codec.ts";
 import { Page } from "../../pages/page.ts";
 import type { Part, Parts, Runs } from "../../pages/page.ts";
 
@@ -27,13 +27,18 @@ export type Order<T, K> = {
   bytesOf(this: void, entry: T): number;
   /** Whether entries are hardly read after they were written, so that their pages should not stay in memory. */
   readonly isSeldomRead?: boolean;
+  /** With it, entries are encoded when they are added, and not only when their page is written: see `encoded-runs.ts`. */
+  readonly form?: Form<T>;
 };
 
 /** `firsts` contains the first keys of the node's parts; `count` and `bytes` cover all entries below. */
-export type Common<K> = { readonly firsts: readonly K[]; readonly count: number; readonly bytes: number };
+type Common<K> = { readonly firsts: readonly K[]; readonly count: number; readonly bytes: number };
 
 /** A `Page`. Runs are not empty. Only an empty tree has a leaf without runs. */
 export type Leaf<T, K> = Common<K> & { readonly runs: Runs<T> };
+
+/** What a leaf is made of. Its runs may be encoded. */
+export type Content<T, K> = Common<K> & { readonly parts: Parts<T> };
 
 /** All leaves have the same number of inner nodes above them. */
 export type Inner<T, K> = Common<K> & { readonly children: readonly Tree<T, K>[] };
@@ -50,7 +55,7 @@ export const CHILDREN_MAX: number = 32;
 export const LEAF_BYTES_MAX: number = 31 * 1024;
 
 /** With entries larger than this on average, a leaf is split at half that size: otherwise a change would write many times its own data. */
-const LARGE_ENTRY_BYTES = 256;
+export const LARGE_ENTRY_BYTES = 256;
 
 const LEAF_COUNT_MAX = RUN_MAX * RUNS_MAX;
 
@@ -90,10 +95,7 @@ export function leafOf<T, K>(order: Order<T, K>, runs: Runs<T>): Page<T, K> {
 }
 
 /** The leaf that replaces `before`. */
-export function leafAfter<T, K>(
-  before: Leaf<T, K>,
-  { firsts, parts, count, bytes }: Common<K> & { readonly parts: Parts<T> },
-): Leaf<T, K> {
+export function leafAfter<T, K>(before: Leaf<T, K>, { firsts, parts, count, bytes }: Content<T, K>): Leaf<T, K> {
   if (!(before instanceof Page)) return Page.of(firsts, parts, count, bytes);
   before.onReplaced();
   return Page.of(firsts, parts, count, bytes, before.isSeldomRead);
@@ -112,7 +114,7 @@ export function firstKey<T, K>(order: Order<T, K>, run: Part<T>): K {
   return order.boundOf(order.keyOf(entryAt(run, 0)));
 }
 
-function bytesOf<T, K>(order: Order<T, K>, entries: readonly T[]): number {
+export function bytesOf<T, K>(order: Order<T, K>, entries: readonly T[]): number {
   let bytes = 0;
   for (const entry of entries) bytes += order.bytesOf(entry);
   return bytes;
@@ -147,8 +149,12 @@ function hasRoom(count: number, bytes: number): boolean {
 }
 
 /** The most bytes of a leaf with entries of this average size. */
-export function bytesMaxOf(count: number, bytes: number): number {
+function bytesMaxOf(count: number, bytes: number): number {
   return bytes > count * LARGE_ENTRY_BYTES ? LEAF_BYTES_MAX / 2 : LEAF_BYTES_MAX;
+}
+
+export function isWithinLimits<T, K>({ parts, count, bytes }: Content<T, K>): boolean {
+  return parts.length <= RUNS_MAX && (bytes <= bytesMaxOf(count, bytes) || count === 1);
 }
 
 /** Whether a node uses so little of its space that it should be merged with a neighbour. */

@@ -1,21 +1,11 @@
 /** Changes a tree. The result is a new tree, which shares all nodes with the old one except for one path. */
 
-import {
-  bytesMaxOf,
-  CHILDREN_MAX,
-  EMPTY,
-  entryAt,
-  firstKey,
-  innerOf,
-  isSmall,
-  itemAt,
-  leafAfter,
-  leafOf,
-} from "./node.ts";
-import { merged, pack, packAfter, partsIn, RUN_MAX, RUNS_MAX } from "./node.ts";
-import type { Common, Inner, Leaf, Order, Tree } from "./node.ts";
+import { halvesAfter, withEntry } from "./encoded-runs.ts";
+import { CHILDREN_MAX, EMPTY, entryAt, firstKey, innerOf, isSmall, isWithinLimits, itemAt } from "./node.ts";
+import { leafAfter, leafOf, merged, pack, packAfter, partsIn, RUN_MAX } from "./node.ts";
+import type { Inner, Leaf, Order, Tree } from "./node.ts";
 import { partAt, runsOf } from "../../pages/page.ts";
-import type { Part, Parts } from "../../pages/page.ts";
+import type { Part } from "../../pages/page.ts";
 import { compareAt, partOf, positionOf } from "./read.ts";
 
 /** The tree with `entry`, which replaces the entry with the same key. O(log n). */
@@ -63,7 +53,7 @@ function putInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, entry: T, key: K)
   if (run === undefined) return pack(order, [entry]);
   const position = positionOf(order, run, key);
   const isThere = position < run.length && compareAt(order, run, position, key) === 0;
-  const changed = isThere ? run.with(position, entry) : run.toSpliced(position, 0, entry);
+  const changed = isThere ? run.with(position, entry) : withEntry(order, run, position, entry);
   const { part, more } = partsOf(changed, position);
   const isFirst = position === 0 && !isThere;
   const after = {
@@ -75,7 +65,7 @@ function putInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, entry: T, key: K)
   if (isWithinLimits(after)) return [leafAfter(leaf, after)];
   // A tree that grows at its end should have full leaves.
   if (at === parts.length - 1 && position === run.length) return [leaf, ...pack(order, [entry])];
-  return packAfter(order, [leaf], runsOf(after.parts).flat());
+  return halvesAfter(order, leaf, after) ?? packAfter(order, [leaf], runsOf(after.parts).flat());
 }
 
 /** The list with `more` after the place `at`, if it is defined. */
@@ -88,10 +78,6 @@ function partsOf<T>(run: Part<T>, position: number): { readonly part: Part<T>; r
   if (run.length <= RUN_MAX) return { part: run, more: undefined };
   const cut = position === run.length - 1 ? position : run.length >> 1;
   return { part: run.slice(0, cut), more: run.slice(cut) };
-}
-
-function isWithinLimits<T, K>({ parts, count, bytes }: Common<K> & { readonly parts: Parts<T> }): boolean {
-  return parts.length <= RUNS_MAX && (bytes <= bytesMaxOf(count, bytes) || count === 1);
 }
 
 /** The tree without the entry with this key; the tree itself if there is none. O(log n). */
