@@ -26,6 +26,11 @@ export class AnswerRoom {
     this.#bytesMax = bytesMax;
   }
 
+  /** The size of all answers that count here. */
+  get takenBytes(): number {
+    return this.#taken;
+  }
+
   /**
    * The room for one answer. Begins in any case if no size is known: most of these answers are small, and the request is checked
    * only then.

@@ -4,8 +4,10 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import type { ClientHttp2Stream } from "node:http2";
 import { isDeepStrictEqual } from "node:util";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { del, put, txn } from "../store/testing/requests.ts";
+import * as blocks from "./answer-block.ts";
+import { AnswerRoom } from "./answer-room.ts";
 import { loadDefinition } from "./definition.ts";
 import { PLACES } from "./long-reads.ts";
 import { ApiClient } from "./testing/client.ts";
@@ -145,6 +147,27 @@ test("have no more memory than allowed if clients take them slowly", async () =>
     await expect.poll(() => served.backend.listeners).toBe(listeners + 2);
   } finally {
     for (const { end } of waiting) end();
+  }
+});
+
+test.each<[string, "Range" | "Txn", object]>([
+  ["a range", "Range", all],
+  ["one that is sorted", "Range", { ...all, sort_order: "DESCEND" }],
+  ["a transaction", "Txn", inner],
+])("get blocks of their own while others take much memory: %s", async (_, method, request) => {
+  const served = await filled();
+  // Only answers of more than 2 MiB are encoded in pieces.
+  served.backend.apply(KEYS.slice(1, 10).map((key) => put(key, "v".repeat(90_000))));
+  const client = new ApiClient(served.address);
+  const alone = await client.call("KV", method, request);
+  vi.spyOn(AnswerRoom.prototype, "takenBytes", "get").mockReturnValue(2 ** 26);
+  const collected = vi.spyOn(blocks, "collected");
+  try {
+    expect(isDeepStrictEqual(await client.call("KV", method, request), alone)).toBe(true);
+    expect(collected.mock.calls.map(([, , allBytes]) => allBytes)).toEqual([2 ** 26]);
+  } finally {
+    vi.restoreAllMocks();
+    client.close();
   }
 });
 

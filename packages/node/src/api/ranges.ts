@@ -13,6 +13,7 @@ import {
 } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
 import type { KeyRange, RangeOp } from "../store/types.ts";
+import { collected } from "./answer-block.ts";
 import { NoRoomError } from "./answer-room.ts";
 import { encoder } from "./codec.ts";
 import { rangeResponse } from "./convert.ts";
@@ -27,7 +28,7 @@ import { joined, partOf } from "./message-parts.ts";
 import type { Part } from "./message-parts.ts";
 import type { RangeResponse, ResponseHeader } from "./messages.ts";
 import { Encoded } from "./methods.ts";
-import { collected, responseTo } from "./result-parts.ts";
+import { responseTo } from "./result-parts.ts";
 import type { UnaryContext } from "./transport/transport.ts";
 
 const encodeRange = encoder<RangeResponse>("etcdserverpb.RangeResponse");
@@ -95,7 +96,7 @@ async function encodedAfterwards(
   const outcome = await run(rangeInSlices(store, op), onRead);
   if (!outcome.ok) return fail(STORE_ERRORS[outcome.error]);
   const header = member.header(outcome.revision);
-  return await responseTo(outcome.value, header, () => rangeResponse(outcome.value, header), run);
+  return await responseTo(outcome.value, header, () => rangeResponse(outcome.value, header), run, member.answerRoom);
 }
 
 /**
@@ -109,7 +110,7 @@ async function encodedWhileRead(
   bytes: number,
   run: Run,
 ): Promise<Encoded> {
-  const keys = await run(collected(encodedKeyValues(eachKeyNow(store, range)), bytes));
+  const keys = await run(collected(encodedKeyValues(eachKeyNow(store, range)), bytes, member.answerRoom.takenBytes));
   const result = { type: "range", kvs: [], more: false, count: countNow(store, range) } as const;
   return new Encoded([encodeRange(rangeResponse(result, member.header(store.revision))), ...keys]);
 }

@@ -1,10 +1,9 @@
 import { expect, test } from "vitest";
-import { whole } from "../store/slices.ts";
 import type { OpResult } from "../store/types.ts";
 import { rangeResponse } from "./convert.ts";
 import { loadDefinition } from "./definition.ts";
 import { Encoded } from "./methods.ts";
-import { collected, inOwnTurns, responseTo } from "./result-parts.ts";
+import { inOwnTurns, responseTo } from "./result-parts.ts";
 
 const header = { revision: 7 };
 
@@ -35,19 +34,4 @@ test("a large answer is one block of memory, so that the system gets it back", a
 test("a few large values are encoded in pieces too", async () => {
   expect(await answerOf(300_000, 3)).toMatchObject({ pieces: 0 });
   expect(await answerOf(300_000, 10)).toMatchObject({ pieces: 11, keys: { kvs: { length: 10 } } });
-});
-
-const MEBIBYTE = 1024 ** 2;
-
-test.each([
-  ["few bytes", 1, 4],
-  ["as many as expected", 61, 1],
-  ["fewer", 100, 1],
-  // The last piece would still fit into the block.
-  ["more", 42, 3],
-])("the pieces of an answer keep their order: %s", (_, expected, count) => {
-  const pieces = [20, 20, 20, 1].map((mebibytes, at) => Buffer.alloc(mebibytes * MEBIBYTE, at + 1));
-  const answer = whole(collected(pieces, expected * MEBIBYTE));
-  expect(answer).toHaveLength(count);
-  expect(Buffer.concat(answer).equals(Buffer.concat(pieces))).toBe(true);
 });

@@ -2,6 +2,8 @@
 
 import { setImmediate as turn } from "node:timers/promises";
 import type { KeyValue, OpResult } from "../store/types.ts";
+import { collected } from "./answer-block.ts";
+import type { AnswerRoom } from "./answer-room.ts";
 import { encoder } from "./codec.ts";
 import { deleteRangeResponse, putResponse, rangeResponse, txnResponse } from "./convert.ts";
 import { InnerHeaders } from "./inner-headers.ts";
@@ -16,12 +18,6 @@ import { TURN_MS } from "./time-slices.ts";
 
 /** From this number of keys on, or this size, they are encoded in several turns. */
 const [MANY_KEYS, MANY_BYTES] = [500, 2 * 1024 * 1024];
-
-/**
- * A larger answer is one block of memory. The C library returns such a block to the system as soon as it is released, but keeps the
- * memory of many small ones.
- */
-const BLOCK_BYTES_MIN = 33 * 1024 * 1024;
 
 /** The numbers of the fields in `ResponseOp`. */
 export const RESPONSE_FIELDS: { readonly [T in OpResult["type"]]: number } = {
@@ -53,16 +49,17 @@ export async function inOwnTurns<T>(slices: Slices<T>): Promise<T> {
   }
 }
 
-/** The response with a result: the message, or its encoding if that is long. */
+/** The response with a result: the message, or its encoding if that is long. `room` has the other answers, if this one counts there. */
 export async function responseTo<Response>(
   result: OpResult,
   header: ResponseHeader,
   messageOf: () => Response,
   run: Run,
+  room?: Pick<AnswerRoom, "takenBytes">,
 ): Promise<Response | Encoded> {
   if (workOf(result) < 1) return messageOf();
   const { bytes, pieces } = await resultPart(result, header, run);
-  return new Encoded(await run(collected(pieces(), bytes)));
+  return new Encoded(await run(collected(pieces(), bytes, room?.takenBytes)));
 }
 
 /** The work of encoding a result, as a share of the most that is done at once. */
@@ -121,20 +118,4 @@ async function resultPart(
 export function txnPart(succeeded: boolean, parts: readonly Part[], header: ResponseHeader): Part {
   const rest = partOf(encodeTxn(txnResponse({ type: "txn", succeeded, responses: [] }, header)));
   return joined([rest, ...parts.map((part) => fieldOf(RESPONSES, part))]);
-}
-
-/** The pieces of an answer in memory, to be sent. They have about so many bytes together. */
-export function* collected(pieces: Iterable<Uint8Array>, bytes: number): Slices<readonly Uint8Array[]> {
-  // The part of the block that stays unused takes no memory.
-  const block = Buffer.allocUnsafeSlow(bytes < BLOCK_BYTES_MIN ? 0 : bytes);
-  const rest: Uint8Array[] = [];
-  let end = 0;
-  for (const piece of pieces) {
-    if (rest.length === 0 && end + piece.length <= block.length) {
-      block.set(piece, end);
-      end += piece.length;
-    } else rest.push(piece);
-    yield;
-  }
-  return end === 0 ? rest : [block.subarray(0, end), ...rest];
 }

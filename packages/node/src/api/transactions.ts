@@ -59,7 +59,7 @@ async function wholeAnswer(
     await run(workOut(store, op), room.take);
     const { value, revision } = done(storeMachine.apply(store, op, 0).result);
     const [result, header] = [resultOf(value, "txn"), member.header(revision)];
-    const response = await responseTo(result, header, () => txnResponse(result, header), run);
+    const response = await responseTo(result, header, () => txnResponse(result, header), run, member.answerRoom);
     room.releaseAfter(client);
     return response;
   } catch (error) {

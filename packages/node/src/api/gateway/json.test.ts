@@ -1,7 +1,7 @@
 /** Messages as JSON and back. */
 
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { encoder } from "../codec.ts";
 import { filled, methods } from "../testing/definitions.ts";
 import { unlimitedRequest } from "../testing/unlimited.ts";
@@ -109,6 +109,18 @@ test("a long answer is the same in pieces, however its bytes arrive", () => {
     expect(Buffer.concat(sent).toString()).toBe(whole);
     expect(sent.length).toBeGreaterThan(3);
   }
+});
+
+test("a long answer that is one piece is not copied as a whole", () => {
+  const kvs = Array.from({ length: 10_000 }, (_, n) => ({ key: Buffer.from(`key ${n}`), value: Buffer.alloc(100) }));
+  const bytes = Buffer.from(encoder<object>("etcdserverpb.RangeResponse")({ kvs }));
+  const shape = shapeOf("etcdserverpb.RangeResponse");
+  const concat = vi.spyOn(Buffer, "concat");
+  const sent = [...longJsonOf(shape, [bytes], bytes.length)];
+  const copied = concat.mock.results.map(({ value }) => value.length);
+  concat.mockRestore();
+  expect(Math.max(...copied)).toBeLessThan(bytes.length / 10);
+  expect(Buffer.concat(sent).toString()).toBe(jsonOf(shape, [bytes]));
 });
 
 test("the sources of a long answer are released when its client leaves", () => {

@@ -9,6 +9,8 @@ import { fieldText, LENGTH_DELIMITED, Members } from "./to-json.ts";
 const WHOLE_BYTES = 64 * 1024;
 /** Texts are sent together up to this length. */
 const TEXT_LENGTH = 64 * 1024;
+/** So many bytes of a piece are taken at once, unless a field needs more. */
+const TAKEN_BYTES = 64 * 1024;
 /** A field's number and its length or value. */
 const HEAD_BYTES = 16;
 const PAUSE = Buffer.alloc(0);
@@ -58,6 +60,8 @@ function* messageParts(shape: Shape, source: Source, length: number): Generator<
 /** The bytes of a message, as far as they have been demanded. */
 class Source {
   readonly #pieces: Iterator<Uint8Array>;
+  /** What is left of the last piece. One piece may be the whole message, which must not be copied at once. */
+  #rest: Buffer = PAUSE;
   /** From `position` on. */
   bytes: Buffer = Buffer.alloc(0);
   position = 0;
@@ -71,11 +75,12 @@ class Source {
     const pieces = [this.bytes];
     let missing = count - this.bytes.length;
     while (missing > 0) {
-      const next = this.#pieces.next();
-      if (next.done === true) throw new Error("A message ends before its last field.");
-      if (next.value.length === 0) yield "";
-      pieces.push(bufferOver(next.value));
-      missing -= next.value.length;
+      if (this.#rest.length === 0) this.#rest = this.#nextPiece();
+      if (this.#rest.length === 0) yield "";
+      const taken = this.#rest.subarray(0, Math.max(missing, TAKEN_BYTES));
+      this.#rest = this.#rest.subarray(taken.length);
+      pieces.push(taken);
+      missing -= taken.length;
     }
     if (pieces.length > 1) this.bytes = Buffer.concat(pieces);
   }
@@ -88,5 +93,11 @@ class Source {
   /** Lets go of what the pieces are made from. */
   close(): void {
     this.#pieces.return?.();
+  }
+
+  #nextPiece(): Buffer {
+    const next = this.#pieces.next();
+    if (next.done === true) throw new Error("A message ends before its last field.");
+    return bufferOver(next.value);
   }
 }
