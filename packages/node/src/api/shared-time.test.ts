@@ -2,6 +2,8 @@
 
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { put, txn } from "../store/testing/requests.ts";
+import { Turnstile } from "../server/turnstile.ts";
+import { AnswerRoom } from "./answer-room.ts";
 import { ApiClient } from "./testing/client.ts";
 import { serve } from "./testing/serve.ts";
 import type { Served } from "./testing/serve.ts";
@@ -55,6 +57,26 @@ test.each([
   ["lease/leases", {}],
 ])("%s %j waits before it begins", async (path, body) => {
   expect(await waitsOf(path, body)).toMatchObject({ first: 1 });
+});
+
+test.each([
+  ["kv/range", { ...all, limit: 1, sort_target: "CREATE", sort_order: "ASCEND" }],
+  ["kv/range", { ...all, min_mod_revision: 1 }],
+  ["kv/txn", { success: [{ request_range: { ...all, min_mod_revision: 1 } }] }],
+  ["lease/timetolive", { ID: 7, keys: true }],
+  ["maintenance/hash", {}],
+])("%s %j has the same answer if it has to begin again, and leaves no room taken", async (path, body) => {
+  const answer = async () => {
+    const { TTL: _, ...rest } = JSON.parse((await ask(served.address, `/v3/${path}`, JSON.stringify(body))).body);
+    return rest;
+  };
+  const first = await answer();
+  const tryEnter = vi.spyOn(Turnstile.prototype, "tryEnter").mockReturnValueOnce(false);
+  const begin = vi.spyOn(AnswerRoom.prototype, "begin");
+  expect(await answer()).toEqual(first);
+  expect(tryEnter.mock.calls.length).toBeGreaterThan(1);
+  expect(begin).toHaveBeenCalledTimes(path.startsWith("kv") ? 2 : 0);
+  await expect.poll(() => begin.mock.contexts.filter((room) => (room as AnswerRoom).takenBytes > 0)).toEqual([]);
 });
 
 test("a long answer that is ready is sent without waiting", async () => {
