@@ -34,6 +34,8 @@ export class EncodedItem<T> {
   /** Null for all values of the source. */
   readonly #slots: readonly Slot<T>[] | null;
   readonly #form: Form<T>;
+  /** How often `at` had to decode a text. */
+  #textReads = 0;
 
   constructor(source: Source, slots: readonly Slot<T>[] | null = null, form: Form<T> = NO_FORM) {
     this.#source = source;
@@ -53,16 +55,20 @@ export class EncodedItem<T> {
     return this.#slots?.length ?? this.#source.count;
   }
 
-  /** Whether so many values of the source were read that `decoded` should take the place of this item. */
+  /** Whether so many values were read that `decoded` should take the place of this item. */
   get isBusy(): boolean {
     const { reads, looks, count } = this.#source;
+    if (this.#textReads >= BUSY_TIMES * this.length) return true;
     return count > 0 && (reads >= BUSY_TIMES * count || looks >= LOOKED_TIMES * count);
   }
 
   at(position: number): T | undefined {
     if (position >= this.length) return undefined;
     const slot = this.#slots?.[position] ?? position;
-    return typeof slot === "number" ? (this.#source.valueAt(slot) as T) : this.#addedIn(slot);
+    if (typeof slot === "number") return this.#source.valueAt(slot) as T;
+    if (typeof slot === "object") return slot.value;
+    this.#textReads += 1;
+    return valuesOf(stretchIn(this.#form, slot))[0] as T;
   }
 
   /** The fields of the record at a position, until the next call. Null if it is not encoded. */
@@ -126,10 +132,6 @@ export class EncodedItem<T> {
       }
     }
     return pieces;
-  }
-
-  #addedIn(slot: Exclude<Slot<T>, number>): T {
-    return typeof slot === "string" ? (valuesOf(stretchIn(this.#form, slot))[0] as T) : slot.value;
   }
 
   #allSlots(): readonly Slot<T>[] {

@@ -12,19 +12,20 @@ test.each([
   ["more", 42, 3],
 ])("the pieces of an answer keep their order: %s", (_, expected, count) => {
   const pieces = [20, 20, 20, 1].map((mebibytes, at) => Buffer.alloc(mebibytes * MEBIBYTE, at + 1));
-  const answer = whole(collected(pieces, expected * MEBIBYTE));
+  const answer = whole(collected(pieces, { bytes: expected * MEBIBYTE, keys: 4, allBytes: 0 }));
   expect(answer).toHaveLength(count);
   expect(Buffer.concat(answer).equals(Buffer.concat(pieces))).toBe(true);
 });
 
 test.each([
-  ["alone", 1, 1, false],
-  ["beside many others", 1, 40, true],
-  ["very large", 40, 0, true],
-  ["small, beside many others", 1 / 16, 40, false],
-])("an answer gets memory from the system only if answers take much: %s", (_, mebibytes, all, hasBlock) => {
+  ["alone", 1, 5_000, 1, false],
+  ["beside many others", 1, 5_000, 40, true],
+  ["of large values, beside many others", 1, 100, 40, false],
+  ["short, beside many others", 1 / 16, 5_000, 40, false],
+  ["very large", 32, 100, 0, true],
+])("whether an answer gets its memory from the system: %s", (_, mebibytes, keys, all, hasBlock) => {
   const half = Buffer.alloc((mebibytes * MEBIBYTE) / 2, 1);
-  const answer = whole(collected([half, half], mebibytes * MEBIBYTE, all * MEBIBYTE));
+  const answer = whole(collected([half, half], { bytes: mebibytes * MEBIBYTE, keys, allBytes: all * MEBIBYTE }));
   const areBlocks = answer.map(({ buffer }) => buffer instanceof ArrayBuffer && buffer.resizable);
   expect(areBlocks).toEqual(hasBlock ? [true] : [false, false]);
 });

@@ -1,21 +1,25 @@
 /**
  * The memory in which an answer waits for its client. The C library keeps what many small pieces took, long after they are released.
- * So if answers take much together, each gets a block that goes back to the system.
+ * So if answers take much together, they get blocks that go back to the system.
  */
 
 /// <reference lib="es2024.arraybuffer" />
 
 import type { Slices } from "../store/index.ts";
 
-/** While all answers have less, their pieces are left as they are: the system takes longer to provide a block than to fill it. */
-const ALL_BYTES_MIN = 32 * 1024 * 1024;
-/** The system limits the number of blocks of a process. */
-const BLOCK_BYTES_MIN = 128 * 1024;
+/** The approximate size of an answer, its number of keys, and the size of all answers that are in memory. */
+export type AnswerSize = { readonly bytes: number; readonly keys: number; readonly allBytes: number };
 
-/** The pieces of an answer in memory, to be sent. They have about `bytes` together, and all answers in memory have `allBytes`. */
-export function* collected(pieces: Iterable<Uint8Array>, bytes: number, allBytes = 0): Slices<readonly Uint8Array[]> {
-  const hasBlock = bytes >= BLOCK_BYTES_MIN && Math.max(bytes, allBytes) >= ALL_BYTES_MIN;
-  const block = hasBlock ? blockOf(bytes) : Buffer.alloc(0);
+/** What the C library keeps of less is not worth the time for blocks. */
+const MUCH_BYTES = 32 * 1024 * 1024;
+/** Each block is a mapping of memory, and the system limits their number. */
+const BLOCK_BYTES_MIN = 128 * 1024;
+/** Keys that are larger on average are encoded so fast that a block would make the answer take up to half as long again. */
+const KEY_BYTES_MAX = 1024;
+
+/** The pieces of an answer in memory, to be sent. */
+export function* collected(pieces: Iterable<Uint8Array>, size: AnswerSize): Slices<readonly Uint8Array[]> {
+  const block = needsBlock(size) ? blockOf(size.bytes) : Buffer.alloc(0);
   const rest: Uint8Array[] = [];
   let end = 0;
   for (const piece of pieces) {
@@ -26,6 +30,11 @@ export function* collected(pieces: Iterable<Uint8Array>, bytes: number, allBytes
     yield;
   }
   return end === 0 ? rest : [block.subarray(0, end), ...rest];
+}
+
+function needsBlock({ bytes, keys, allBytes }: AnswerSize): boolean {
+  if (bytes >= MUCH_BYTES) return true;
+  return allBytes >= MUCH_BYTES && bytes >= BLOCK_BYTES_MIN && bytes <= keys * KEY_BYTES_MAX;
 }
 
 /** V8 takes a buffer that could be resized from the system, and not from the C library. The part that stays unused takes no memory. */

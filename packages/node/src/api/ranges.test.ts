@@ -7,7 +7,6 @@ import { isDeepStrictEqual } from "node:util";
 import { afterEach, expect, test, vi } from "vitest";
 import { del, put, txn } from "../store/testing/requests.ts";
 import * as blocks from "./answer-block.ts";
-import { AnswerRoom } from "./answer-room.ts";
 import { loadDefinition } from "./definition.ts";
 import { PLACES } from "./long-reads.ts";
 import { ApiClient } from "./testing/client.ts";
@@ -154,19 +153,20 @@ test.each<[string, "Range" | "Txn", object]>([
   ["a range", "Range", all],
   ["one that is sorted", "Range", { ...all, sort_order: "DESCEND" }],
   ["a transaction", "Txn", inner],
-])("get blocks of their own while others take much memory: %s", async (_, method, request) => {
+])("know their keys and the size of all answers when they get their memory: %s", async (_, method, request) => {
   const served = await filled();
-  // Only answers of more than 2 MiB are encoded in pieces.
   served.backend.apply(KEYS.slice(1, 10).map((key) => put(key, "v".repeat(90_000))));
   const client = new ApiClient(served.address);
-  const alone = await client.call("KV", method, request);
-  vi.spyOn(AnswerRoom.prototype, "takenBytes", "get").mockReturnValue(2 ** 26);
   const collected = vi.spyOn(blocks, "collected");
+  const waiting = requested(served, all);
   try {
-    expect(isDeepStrictEqual(await client.call("KV", method, request), alone)).toBe(true);
-    expect(collected.mock.calls.map(([, , allBytes]) => allBytes)).toEqual([2 ** 26]);
+    await once(waiting.stream, "response");
+    await client.call("KV", method, request);
+    const [, { bytes, keys, allBytes } = { bytes: 0, keys: 0, allBytes: 0 }] = collected.mock.calls[1] ?? [];
+    expect([keys, Math.round(bytes / 1e6), Math.round(allBytes / bytes)]).toEqual([30, 3, 2]);
   } finally {
-    vi.restoreAllMocks();
+    collected.mockRestore();
+    waiting.end();
     client.close();
   }
 });

@@ -110,8 +110,10 @@ async function encodedWhileRead(
   bytes: number,
   run: Run,
 ): Promise<Encoded> {
-  const keys = await run(collected(encodedKeyValues(eachKeyNow(store, range)), bytes, member.answerRoom.takenBytes));
-  const result = { type: "range", kvs: [], more: false, count: countNow(store, range) } as const;
+  const count = countNow(store, range);
+  const size = { bytes, keys: count, allBytes: member.answerRoom.takenBytes };
+  const keys = await run(collected(encodedKeyValues(eachKeyNow(store, range)), size));
+  const result = { type: "range", kvs: [], more: false, count } as const;
   return new Encoded([encodeRange(rangeResponse(result, member.header(store.revision))), ...keys]);
 }
 

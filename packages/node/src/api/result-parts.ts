@@ -59,7 +59,14 @@ export async function responseTo<Response>(
 ): Promise<Response | Encoded> {
   if (workOf(result) < 1) return messageOf();
   const { bytes, pieces } = await resultPart(result, header, run);
-  return new Encoded(await run(collected(pieces(), bytes, room?.takenBytes)));
+  const size = { bytes, keys: keysIn(result), allBytes: room?.takenBytes ?? 0 };
+  return new Encoded(await run(collected(pieces(), size)));
+}
+
+/** The number of keys that were read. */
+function keysIn(result: OpResult): number {
+  if (result.type === "txn") return result.responses.reduce((sum, response) => sum + keysIn(response), 0);
+  return result.type === "range" ? result.kvs.length : 0;
 }
 
 /** The work of encoding a result, as a share of the most that is done at once. */

@@ -2,7 +2,7 @@
 
 import { formOf } from "../codec.ts";
 import type { Bytes, KeyValue, LeaseId } from "./types.ts";
-import { LARGE_ENTRY_BYTES } from "./tree/node.ts";
+import { areLarge } from "./tree/node.ts";
 import type { Order } from "./tree/node.ts";
 
 /** A version that was replaced or deleted. It is visible at revisions below `until`. */
@@ -54,7 +54,7 @@ export const byVersion: Order<Past, VersionKey> = {
   // Large versions are few for their size, and a copy would cost more than it saves.
   form: formOf<Past>(
     ["kv", "key", "value", "createRevision", "modRevision", "version", "lease", "until"],
-    ({ kv }) => kvBytes(kv) <= LARGE_ENTRY_BYTES,
+    ({ kv }) => !areLarge(1, kvBytes(kv)),
   ),
 };
 

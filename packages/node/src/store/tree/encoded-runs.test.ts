@@ -6,11 +6,12 @@ import { encode, isDecoded, itemsOf } from "../../codec.ts";
 import { encodedEntriesOf, Page } from "../../pages/page.ts";
 import { byVersion } from "../orders.ts";
 import type { Past, VersionKey } from "../orders.ts";
-import { put as putOf } from "../testing/requests.ts";
+import { del, put as putOf } from "../testing/requests.ts";
 import { storeMachine } from "../machine.ts";
 import { EMPTY, LEAF_BYTES_MAX, partsIn, RUN_MAX } from "./node.ts";
 import type { Tree } from "./node.ts";
-import { entriesFrom, find } from "./read.ts";
+import { putAll } from "./put-all.ts";
+import { entriesFrom, find, floor } from "./read.ts";
 import { checkedLeaf, joined, partsOf } from "./shape.ts";
 import { put, remove } from "./write.ts";
 
@@ -49,6 +50,40 @@ test.each([1, 30, 1_000])("writes to %i keys leave their old versions encoded", 
   expect(shareOfObjects(history)).toBeLessThan(0.02);
 });
 
+test("deletions of single keys leave them encoded", () => {
+  let state = storeMachine.initial;
+  for (let at = 0; at < 3_000; at++) {
+    const key = `key ${(at * 7) % 30}`;
+    for (const command of [putOf(key, "v".repeat(100)), del(key)]) ({ state } = storeMachine.apply(state, command, 0));
+  }
+  expect(shareOfObjects(state.history)).toBeLessThan(0.02);
+});
+
+test("versions that are added to stored pages are encoded", () => {
+  let tree = historyAfter(30, 1_000, 100);
+  store(tree);
+  for (let at = 0; at < 30; at++)
+    tree = put(byVersion, tree, { ...pastOf(0, 5_000), kv: { ...pastOf(0, 5_000).kv, key: `key ${at}` } });
+  expect(shareOfObjects(tree)).toBe(0);
+});
+
+test("a run is decoded once it is read often, and not by a search for each of its versions", () => {
+  let tree: History = EMPTY;
+  for (let at = 0; at < 2 * RUN_MAX; at++) tree = put(byVersion, tree, pastOf(1, 2 * at));
+  for (let at = 0; at < 2 * RUN_MAX; at++) floor(byVersion, tree, pastOf(1, 2 * at + 1).kv);
+  expect(shareOfObjects(tree)).toBe(0);
+  for (let at = 0; at < 2 * RUN_MAX; at++) find(byVersion, tree, pastOf(1, 0).kv);
+  expect(shareOfObjects(tree)).toBe(0.5);
+});
+
+test("a leaf is packed again if one of its halves would be too large", () => {
+  let tree: History = EMPTY;
+  for (let at = 0; at < 400; at++) tree = put(byVersion, tree, pastOf(1, at, 0));
+  expect(pagesOf(tree)).toHaveLength(1);
+  tree = put(byVersion, tree, pastOf(0, 1, LEAF_BYTES_MAX));
+  expect(pagesOf(tree).filter(({ bytes }) => bytes > LEAF_BYTES_MAX)).toMatchObject([{ count: 1 }]);
+});
+
 test("large versions stay as they are", () => {
   expect(shareOfObjects(historyAfter(30, 1_000, 300))).toBe(1);
 });
@@ -80,6 +115,7 @@ test("a leaf that is split counts as replaced once, and its short runs are joine
     leaf.enter({ onQueued: () => undefined, onReplaced: () => (replaced += 1) });
     const pages = pagesOf(put(byVersion, leaf, pastOf(3, 2)));
     expect([pages.length, replaced]).toEqual([2, 1]);
+    for (const { count } of pages) expect(count).toBeGreaterThan(leaf.count / 3);
     return Math.max(...pages.flatMap(({ runs }) => runs.map((run) => run.length)));
   });
   expect(runsAfter).toEqual([21, RUN_MAX]);
@@ -96,9 +132,11 @@ function store(tree: History): void {
   }
 }
 
+const sorted = (pasts: readonly Past[]) => pasts.toSorted((a, b) => byVersion.compare(a.kv, b.kv));
+
 const steps = fc.array(
   fc.record({
-    type: fc.constantFrom("put", "put", "put", "remove", "store", "read"),
+    type: fc.constantFrom("put", "put", "putAll", "remove", "store", "read"),
     from: fc.nat(500),
     stride: fc.constantFrom(0, 1, 7, 499),
     count: fc.oneof(fc.nat(5), fc.nat(600)),
@@ -120,11 +158,12 @@ test("after any changes, saves and reads, a history has the entries of an array,
         for (const { kv } of removed) tree = remove(byVersion, tree, kv);
         twin = twin.filter((past) => !removed.has(past));
       }
-      for (let at = 0; type === "put" && at < (bytes > 180 ? count % 6 : count); at++) {
-        const past = pastOf((from + at * stride) % 500, (revision += 1), bytes);
-        tree = put(byVersion, tree, past);
-        twin.push(past);
-      }
+      if (type !== "put" && type !== "putAll") continue;
+      const length = bytes > 180 ? count % 9 : count;
+      const added = Array.from({ length }, (_, at) => pastOf((from + at * stride) % 500, (revision += 1), bytes));
+      if (type === "putAll") tree = putAll(byVersion, tree, sorted(added));
+      else for (const past of added) tree = put(byVersion, tree, past);
+      twin = [...twin, ...added];
     }
     expect(twin.map(({ kv }) => find(byVersion, tree, kv))).toEqual(twin);
     store(tree);
@@ -132,7 +171,7 @@ test("after any changes, saves and reads, a history has the entries of an array,
       expect(page).toEqual(checkedLeaf(byVersion, page.runs));
       expect(page.bytes <= LEAF_BYTES_MAX || page.count === 1).toBe(true);
     }
-    expect([...entriesFrom(byVersion, tree, FIRST)]).toEqual(twin.toSorted((a, b) => byVersion.compare(a.kv, b.kv)));
+    expect([...entriesFrom(byVersion, tree, FIRST)]).toEqual(sorted(twin));
   });
   fc.assert(property, { numRuns: 40 });
 });

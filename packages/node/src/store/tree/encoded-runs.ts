@@ -2,18 +2,15 @@
  * Keeps the entries of a tree encoded while it grows, if its order has a form.
  *
  * A page leaves memory once it is written. But if entries are added all over a tree, each page is replaced before that, and its
- * successor has the same entries. As objects they take nearly twice the memory, each full garbage collection has to mark four times
- * as many, and each save has to encode them again.
+ * successor has the same entries. Unless it is encoded, an old version is four objects with nearly twice the memory. Each
+ * full garbage collection has to mark them, and each save has to encode them again.
  */
 
 import { EncodedItem, isDecoded } from "../../codec.ts";
 import { Page } from "../../pages/page.ts";
 import type { Part } from "../../pages/page.ts";
-import { bytesOf, isWithinLimits, leafAfter, RUN_MAX } from "./node.ts";
+import { areLarge, bytesOf, isWithinLimits, leafAfter, RUN_MAX } from "./node.ts";
 import type { Content, Leaf, Order } from "./node.ts";
-
-/** With fewer runs, the halves of a leaf could differ too much. */
-const RUNS_MIN = 4;
 
 /** The run with an entry at a position. A decoded run is only encoded when it is full, since a reader may decode it again each time. */
 export function withEntry<T, K>({ form }: Order<T, K>, run: Part<T>, position: number, entry: T): Part<T> {
@@ -30,8 +27,9 @@ export function halvesAfter<T, K>(
   before: Leaf<T, K>,
   { firsts, parts, count, bytes }: Content<T, K>,
 ): readonly Leaf<T, K>[] | null {
+  if (order.form === undefined || areLarge(count, bytes)) return null;
   // Short runs are what removals leave, and would make the index larger.
-  if (order.form === undefined || parts.length < RUNS_MIN || count < (parts.length * RUN_MAX) / 2) return null;
+  if (count < (parts.length * RUN_MAX) / 2) return null;
   const cut = parts.length >> 1;
   const left = { firsts: firsts.slice(0, cut), parts: parts.slice(0, cut), count: 0, bytes: 0 };
   for (const part of left.parts) {

@@ -55,7 +55,7 @@ export const CHILDREN_MAX: number = 32;
 export const LEAF_BYTES_MAX: number = 31 * 1024;
 
 /** With entries larger than this on average, a leaf is split at half that size: otherwise a change would write many times its own data. */
-export const LARGE_ENTRY_BYTES = 256;
+const LARGE_ENTRY_BYTES = 256;
 
 const LEAF_COUNT_MAX = RUN_MAX * RUNS_MAX;
 
@@ -150,7 +150,12 @@ function hasRoom(count: number, bytes: number): boolean {
 
 /** The most bytes of a leaf with entries of this average size. */
 function bytesMaxOf(count: number, bytes: number): number {
-  return bytes > count * LARGE_ENTRY_BYTES ? LEAF_BYTES_MAX / 2 : LEAF_BYTES_MAX;
+  return areLarge(count, bytes) ? LEAF_BYTES_MAX / 2 : LEAF_BYTES_MAX;
+}
+
+/** Whether so many entries with this size in all are large on average. */
+export function areLarge(count: number, bytes: number): boolean {
+  return bytes > count * LARGE_ENTRY_BYTES;
 }
 
 export function isWithinLimits<T, K>({ parts, count, bytes }: Content<T, K>): boolean {

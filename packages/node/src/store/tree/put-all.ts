@@ -3,6 +3,11 @@
 import { CHILDREN_MAX, innerOf, itemAt, packAfter } from "./node.ts";
 import type { Leaf, Order, Tree } from "./node.ts";
 import { endBefore } from "./read.ts";
+import { joined, partsOf } from "./shape.ts";
+import { put } from "./write.ts";
+
+/** So many entries go into a leaf one by one if its tree keeps entries encoded. For more, all of the leaf is decoded. */
+const FEW = 8;
 
 /**
  * The tree with these entries, which replace those with the same keys. They have to be sorted, with distinct keys. With k
@@ -39,6 +44,10 @@ function grouped<T, K>(level: readonly Tree<T, K>[]): readonly Tree<T, K>[] {
 }
 
 function putAllInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, entries: readonly T[]): readonly Leaf<T, K>[] {
+  if (order.form !== undefined && entries.length <= FEW) {
+    const changed = entries.reduce<Tree<T, K>>((tree, entry) => put(order, tree, entry), leaf);
+    return joined(partsOf(changed).leaves);
+  }
   const merged: T[] = [];
   let next = 0;
   for (const run of leaf.runs) {

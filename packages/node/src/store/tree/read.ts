@@ -25,8 +25,7 @@ export function floor<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | n
   const run = partAt(partsIn(node), partOf(order, node.firsts, key));
   if (run === undefined) return null;
   const position = positionOf(order, run, key);
-  const entry = run.at(position);
-  if (entry !== undefined && order.compare(order.keyOf(entry), key) === 0) return entry;
+  if (position < run.length && compareAt(order, run, position, key) === 0) return entryAt(run, position);
   return position === 0 ? null : entryAt(run, position - 1);
 }
 
