@@ -13,7 +13,6 @@ import type {
   PutOp,
   RangeOp,
   SortTarget,
-  StoreEvent,
   StoreOp,
   TxnOp,
 } from "../store/types.ts";
@@ -24,7 +23,6 @@ import type { Int64 } from "./int64.ts";
 import type {
   CompareRequest,
   DeleteRangeRequest,
-  EventMessage,
   KeyValueMessage,
   MemberMessage,
   PutRequest,
@@ -148,14 +146,6 @@ export function keyValueMessage(kv: KeyValue): KeyValueMessage {
     value: bufferOf(kv.value),
     lease: leaseIdToInt64(kv.lease),
   };
-}
-
-export function eventMessage({ type, kv, prevKv }: StoreEvent, withPrevKv: boolean): EventMessage {
-  const event =
-    type === "put"
-      ? { type: 0, kv: keyValueMessage(kv) }
-      : { type: 1, kv: { key: bufferOf(kv.key), modRevision: kv.modRevision } };
-  return withPrevKv && prevKv !== null ? { ...event, prevKv: keyValueMessage(prevKv) } : event;
 }
 
 export function memberMessage({ id, name, peerUrls, clientUrls, isLearner }: Member): MemberMessage {

@@ -8,7 +8,7 @@ import { whole } from "../store/slices.ts";
 import { encoder } from "./codec.ts";
 import { loadDefinition } from "./definition.ts";
 import { rangeResponse } from "./convert.ts";
-import { bytesOfKeyValues, encodedKeyValues } from "./key-values.ts";
+import { bytesOfKeyValues, encodedKeyValues, encodeEvent } from "./key-values.ts";
 import type { RangeResponse } from "./messages.ts";
 
 const encode = encoder<Partial<RangeResponse>>("etcdserverpb.RangeResponse");
@@ -38,4 +38,21 @@ test("any keys, in as many slices as they take", () => {
     expect(whole(bytesOfKeyValues(many))).toBe(Buffer.concat([...encodedKeyValues(many)]).length);
   });
   fc.assert(property, { numRuns: 50 });
+});
+
+test("any event, with its previous value or without", () => {
+  const encodeWatch = encoder<object>("etcdserverpb.WatchResponse");
+  const messageOf = (kv: KeyValue) =>
+    rangeResponse({ type: "range", kvs: [kv], more: false, count: 0 }, { revision: 1 }).kvs[0];
+  const event = fc.record({ type: fc.constantFrom("put", "delete"), kv: keyValue, prevKv: fc.option(keyValue) });
+  const property = fc.property(event, fc.boolean(), ({ type, kv, prevKv }, withPrevKv) => {
+    const before = withPrevKv && prevKv !== null ? { prevKv: messageOf(prevKv) } : {};
+    const events = [{ type: type === "put" ? 0 : 1, kv: messageOf(kv), ...before }];
+    const [ours, theirs] = [encodeEvent({ type, kv, prevKv }, withPrevKv), encodeWatch({ events })].map((bytes) =>
+      loadDefinition().Watch["Watch"]?.responseDeserialize(Buffer.from(bytes)),
+    );
+    expect(ours).toEqual(theirs);
+    expect(ours).toMatchObject({ events: { length: 1 } });
+  });
+  fc.assert(property, { numRuns: 200 });
 });

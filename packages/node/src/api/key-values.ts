@@ -1,6 +1,6 @@
-/** Encodes many keys of a response directly, a few at a time. Creating a message for each key would take most of the time. */
+/** Encodes the keys and events of a response directly. Creating a message for each key would take most of the time. */
 
-import type { KeyValue } from "../store/types.ts";
+import type { KeyValue, StoreEvent } from "../store/types.ts";
 import { Pace } from "../store/index.ts";
 import type { Slices } from "../store/index.ts";
 
@@ -11,6 +11,9 @@ const NUMBERS_BYTES = 96;
 
 /** The number of the field `kvs` in a range's response. */
 const KVS = 2;
+/** The number of the field `events` in a watch's response, and the fields of an `Event`. */
+const EVENTS = 11;
+const EVENT = { typeTag: 0x08, kv: 2, prevKv: 3 };
 
 /** The keys as fields of a response, in pieces. Other fields may precede or follow them. */
 export function* encodedKeyValues(kvs: Iterable<KeyValue>, field: number = KVS): Generator<Uint8Array, void> {
@@ -49,20 +52,34 @@ export function encodeSome(kvs: readonly KeyValue[], field: number = KVS): Uint8
   for (const { key, value } of kvs) room += key.length + value.length + NUMBERS_BYTES;
   const bytes = Buffer.allocUnsafe(room);
   let end = 0;
-  for (const kv of kvs) {
-    const body = bodyBytes(kv);
-    bytes[end++] = tagOf(field);
-    end = writeInteger(bytes, end, body);
-    end = writeText(bytes, end, FIELD.key, kv.key);
-    end = writeField(bytes, end, FIELD.createRevision, kv.createRevision);
-    end = writeField(bytes, end, FIELD.modRevision, kv.modRevision);
-    end = writeField(bytes, end, FIELD.version, kv.version);
-    end = writeText(bytes, end, FIELD.value, kv.value);
-    if (kv.lease === "0") continue;
-    bytes[end++] = FIELD.lease;
-    end = writeBigInteger(bytes, end, BigInt(kv.lease));
-  }
+  for (const kv of kvs) end = writeKeyValue(bytes, end, field, kv);
   return bytes.subarray(0, end);
+}
+
+/** An event as a field of a watch's response. */
+export function encodeEvent({ type, kv, prevKv }: StoreEvent, withPrevKv: boolean): Uint8Array {
+  const before = withPrevKv ? prevKv : null;
+  const typeNumber = type === "put" ? 0 : 1;
+  const body = fieldBytes(typeNumber) + bytesOfKeyValue(kv) + (before === null ? 0 : bytesOfKeyValue(before));
+  const bytes = Buffer.allocUnsafe(1 + integerBytes(body) + body);
+  bytes[0] = tagOf(EVENTS);
+  const kvAt = writeField(bytes, writeInteger(bytes, 1, body), EVENT.typeTag, typeNumber);
+  const end = writeKeyValue(bytes, kvAt, EVENT.kv, kv);
+  if (before !== null) writeKeyValue(bytes, end, EVENT.prevKv, before);
+  return bytes;
+}
+
+function writeKeyValue(bytes: Buffer, at: number, field: number, kv: KeyValue): number {
+  bytes[at] = tagOf(field);
+  let end = writeInteger(bytes, at + 1, bodyBytes(kv));
+  end = writeText(bytes, end, FIELD.key, kv.key);
+  end = writeField(bytes, end, FIELD.createRevision, kv.createRevision);
+  end = writeField(bytes, end, FIELD.modRevision, kv.modRevision);
+  end = writeField(bytes, end, FIELD.version, kv.version);
+  end = writeText(bytes, end, FIELD.value, kv.value);
+  if (kv.lease === "0") return end;
+  bytes[end] = FIELD.lease;
+  return writeBigInteger(bytes, end + 1, BigInt(kv.lease));
 }
 
 /** The tag of a field with length-delimited data, of which the number is below 16. */

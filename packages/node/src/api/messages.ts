@@ -110,11 +110,6 @@ export type KeyValueMessage = {
   readonly value: Bytes;
   readonly lease: Int64;
 };
-export type EventMessage = {
-  readonly type: number;
-  readonly kv: KeyValueMessage | { readonly key: Bytes; readonly modRevision: number };
-  readonly prevKv?: KeyValueMessage;
-};
 
 type Headed = { readonly header: ResponseHeader };
 
@@ -138,6 +133,7 @@ export type HashResponse = Headed & { readonly hash: number };
 export type HashKVResponse = HashResponse & { readonly compactRevision: number; readonly hashRevision: number };
 export type SnapshotResponse = Headed & { readonly remainingBytes: number; readonly blob: Bytes };
 
+/** Without its events, which are encoded by themselves. */
 export type WatchResponse = {
   readonly header?: ResponseHeader;
   readonly watchId?: number | Int64;
@@ -146,7 +142,6 @@ export type WatchResponse = {
   readonly compactRevision?: number;
   readonly cancelReason?: string;
   readonly fragment?: boolean;
-  readonly events?: readonly EventMessage[];
 };
 
 export type LeaseGrantResponse = Headed & { readonly ID: Int64; readonly TTL: number };

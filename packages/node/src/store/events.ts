@@ -15,12 +15,13 @@ export type Events = { readonly revision: number; readonly events: readonly Stor
 /**
  * The events from `revision` on, in order, without those before the last compaction. Costs O(log n) for each event that the
  * caller reads. Only includes keys for which `isWanted` returns true. A single revision may have changed all keys, so it comes
- * in parts, between which the caller can do other work.
+ * in parts, between which the caller can do other work. Without `hasPrevKvs`, no event has the previous value, which takes the most time.
  */
 export function* eventsSince(
   state: StoreState,
   revision: number,
   isWanted: (key: Bytes) => boolean = () => true,
+  hasPrevKvs = true,
 ): Generator<Events, void> {
   const first = Math.max(revision, state.compacted);
   let [current, events, seen, isFull]: [number, StoreEvent[], number, boolean] = [first, [], 0, false];
@@ -34,7 +35,7 @@ export function* eventsSince(
     current = change.revision;
     seen += 1;
     const kv = isWanted(change.key) ? kvOf(state, change) : null;
-    const prevKv = kv === null ? null : prevKvOf(state, change);
+    const prevKv = kv === null || !hasPrevKvs ? null : prevKvOf(state, change);
     if (kv !== null) events.push({ type: change.type, kv, prevKv });
     isFull = pace.onRead(bytesOf(kv) + bytesOf(prevKv)) !== null;
   }

@@ -248,7 +248,8 @@ export class WatchHub {
     if (compactedOf(store) > from) this.#cancelCompacted(this.#synced, from);
     const dispatch = new Dispatch(this.#pieceBytes);
     // A single command may change many keys without watchers.
-    const parts = this.#synced.size === 0 ? [] : eventsSince(store, from, (key) => this.#synced.hasAt(key));
+    const isWanted = (key: Bytes): boolean => this.#synced.hasAt(key);
+    const parts = this.#synced.size === 0 ? [] : eventsSince(store, from, isWanted, this.#synced.wantsPrevKvs);
     for (const part of parts) {
       dispatch.take(part, this.#synced);
       yield;
@@ -301,7 +302,7 @@ export class WatchHub {
       changes += 1;
       return behind.hasAt(key);
     };
-    for (const part of eventsSince(store, from, isWanted)) {
+    for (const part of eventsSince(store, from, isWanted, behind.wantsPrevKvs)) {
       dispatch.take(part, behind);
       if (!part.isLast) yield;
       else if (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= SLICE_BYTES_MAX) {

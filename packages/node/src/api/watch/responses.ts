@@ -2,8 +2,8 @@
 
 import { encoder } from "../codec.ts";
 import type { Encode } from "../codec.ts";
-import { eventMessage } from "../convert.ts";
 import type { Int64 } from "../int64.ts";
+import { encodeEvent } from "../key-values.ts";
 import type { ResponseHeader, WatchResponse } from "../messages.ts";
 import type { StoreEvent } from "../../store/types.ts";
 import { bytesOfAnswer } from "../transport/transport.ts";
@@ -23,13 +23,8 @@ export class EncodedEvent {
   }
 
   field(prevKv: boolean): Uint8Array {
-    if (prevKv && this.#event.prevKv !== null) return (this.#withPrevKv ??= this.#encoded(true));
-    return (this.#plain ??= this.#encoded(false));
-  }
-
-  /** The encoding of a response with only this event equals the encoded field. */
-  #encoded(prevKv: boolean): Uint8Array {
-    return encodeWatchResponse({ events: [eventMessage(this.#event, prevKv)] });
+    if (prevKv && this.#event.prevKv !== null) return (this.#withPrevKv ??= encodeEvent(this.#event, true));
+    return (this.#plain ??= encodeEvent(this.#event, false));
   }
 }
 

@@ -34,6 +34,12 @@ export class WatcherIndex {
   readonly #keys = new Map<Bytes, Set<Watcher>>();
   readonly #ranges = new IntervalTree<Watcher>();
   readonly #all = new Set<Watcher>();
+  readonly #withPrevKv = new Set<Watcher>();
+
+  /** Whether any watcher has asked for previous values. */
+  get wantsPrevKvs(): boolean {
+    return this.#withPrevKv.size > 0;
+  }
 
   get size(): number {
     return this.#all.size;
@@ -49,6 +55,7 @@ export class WatcherIndex {
 
   add(watcher: Watcher): void {
     this.#all.add(watcher);
+    if (watcher.prevKv) this.#withPrevKv.add(watcher);
     if (watcher.range.rangeEnd !== "") return this.#ranges.add(watcher.interval, watcher);
     const watchers = this.#keys.get(watcher.range.key);
     if (watchers === undefined) this.#keys.set(watcher.range.key, new Set([watcher]));
@@ -57,6 +64,7 @@ export class WatcherIndex {
 
   delete(watcher: Watcher): void {
     if (!this.#all.delete(watcher)) return;
+    this.#withPrevKv.delete(watcher);
     if (watcher.range.rangeEnd !== "") return this.#ranges.delete(watcher.interval, watcher);
     const watchers = this.#keys.get(watcher.range.key);
     watchers?.delete(watcher);
