@@ -1,6 +1,8 @@
 /** Delivered commands are applied in order, once, and in slices. */
 
 import { setImmediate as turn } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import type { MachineSignature, Plain, StateMachine } from "@quorate/core";
 import { expect, test } from "vitest";
 import { Applier } from "./applier.ts";
@@ -66,6 +68,24 @@ function* pauses(count: number): Generator<void, void> {
 function deliver(index: number, command: Plain = index) {
   return { type: "deliver", index, command } as const;
 }
+
+test("an applied command leaves memory while later ones still wait", async () => {
+  setFlagsFromString("--expose-gc");
+  const collect = runInNewContext("gc");
+  const { subject } = applier(0, () => null, {}, { hasToWait: (_, command) => command === 10 });
+  const outputs = Array.from({ length: 20 }, (_, at) => {
+    const output = deliver(at + 1);
+    subject.add(output);
+    return new WeakRef(output);
+  });
+  subject.run();
+  await expect.poll(() => subject.replica.applied).toBe(9);
+  await turn();
+  collect();
+  expect(outputs.map((output) => output.deref()?.index).filter(Boolean)).toEqual([
+    10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20,
+  ]);
+});
 
 test("many commands are applied in slices, between which other work can run", async () => {
   const { subject, slices } = applier();

@@ -6,6 +6,7 @@
 
 import { replica } from "@quorate/core";
 import type { MachineSignature, Plain, Replica, StateMachine, TotalOrderOutput } from "@quorate/core";
+import { Queue } from "../queue.ts";
 
 /** The output of core's replica for an output of the protocol. */
 export type ReplicaOutput<M extends MachineSignature> = NonNullable<ReturnType<typeof replica.onOutput<M>>["output"]>;
@@ -49,9 +50,7 @@ const TIDY_MS = 2;
 export class Applier<M extends MachineSignature> {
   readonly #options: Omit<ApplierOptions<M>, "replica">;
   #replica: Replica<M>;
-  #waiting: TotalOrderOutput[] = [];
-  /** The index of the next output to apply. Earlier ones are removed from time to time. */
-  #next = 0;
+  readonly #waiting = new Queue<TotalOrderOutput>();
   /** The unfinished preparation of the next output, or null. */
   #work: Generator<unknown, void> | null = null;
   #turn: NodeJS.Immediate | null = null;
@@ -78,7 +77,7 @@ export class Applier<M extends MachineSignature> {
   }
 
   get isBehind(): boolean {
-    return this.#next < this.#waiting.length;
+    return !this.#waiting.isEmpty;
   }
 
   /**
@@ -92,7 +91,7 @@ export class Applier<M extends MachineSignature> {
 
   /** Queues an output for the next `run` or a later one. */
   add(output: TotalOrderOutput): void {
-    this.#waiting.push(output);
+    this.#waiting.add(output);
   }
 
   /** Applies the queued outputs; if that takes long, the rest in later turns. */
@@ -214,18 +213,13 @@ export class Applier<M extends MachineSignature> {
 
   /** Null if the next output delivers nothing that is to be applied. */
   #nextDelivered(): Plain {
-    const output = this.#waiting[this.#next];
+    const output = this.#waiting.first;
     return output?.type === "deliver" && output.index > this.#replica.applied ? output.command : null;
   }
 
   #applyNext(): void {
-    const output = this.#waiting[this.#next];
+    const output = this.#waiting.take();
     if (output === undefined) return;
-    this.#next += 1;
-    if (this.#next === this.#waiting.length || this.#next >= LET_GO) {
-      this.#waiting = this.#waiting.slice(this.#next);
-      this.#next = 0;
-    }
     const before = this.#replica;
     if ((output.type === "deliver" || output.type === "restore") && output.index <= before.applied) return;
     const after = replica.onOutput(this.#options.machine, before, output);
@@ -249,6 +243,3 @@ export class Applier<M extends MachineSignature> {
     });
   }
 }
-
-/** Applied outputs are removed from the queue after this number. */
-const LET_GO = 10_000;
