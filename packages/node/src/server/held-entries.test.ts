@@ -57,6 +57,8 @@ describe("of two members, one applies nothing for a while", () => {
         clock,
         setup: { ...setup, self: id, voters, electionMs: setup.electionMs * (1 + 2 * at) },
         commandsMax: 1_000,
+        // A cut of the log would wake the protocol too.
+        save: () => new Promise(() => {}),
         room: () => blocked.get(id) ?? null,
         send: (_, message) => void members[1 - at]?.receive(id, message),
       }),

@@ -84,6 +84,12 @@ test("a leaf is packed again if one of its halves would be too large", () => {
   expect(pagesOf(tree).filter(({ bytes }) => bytes > LEAF_BYTES_MAX)).toMatchObject([{ count: 1 }]);
 });
 
+test("a leaf of large versions is packed again when it is split", () => {
+  const pasts = Array.from({ length: 42 }, (_, at) => pastOf(at, 1, 305));
+  const leaf = checkedLeaf(byVersion, [pasts.slice(0, 30), pasts.slice(30)]);
+  expect(pagesOf(put(byVersion, leaf, pastOf(3, 2, 305))).map(({ count }) => count)).toEqual([21, 22]);
+});
+
 test("large versions stay as they are", () => {
   expect(shareOfObjects(historyAfter(30, 1_000, 300))).toBe(1);
 });
