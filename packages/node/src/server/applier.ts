@@ -4,7 +4,7 @@
  * steps between commands.
  */
 
-import { replica, sizeOf } from "@quorate/core";
+import { replica } from "@quorate/core";
 import type { MachineSignature, Plain, Replica, StateMachine, TotalOrderOutput } from "@quorate/core";
 import { Queue } from "../queue.ts";
 
@@ -50,8 +50,7 @@ const TIDY_MS = 2;
 export class Applier<M extends MachineSignature> {
   readonly #options: Omit<ApplierOptions<M>, "replica">;
   #replica: Replica<M>;
-  readonly #waiting = new Queue<{ readonly output: TotalOrderOutput; readonly bytes: number }>();
-  #waitingBytes = 0;
+  readonly #waiting = new Queue<TotalOrderOutput>();
   /** The unfinished preparation of the next output, or null. */
   #work: Generator<unknown, void> | null = null;
   #turn: NodeJS.Immediate | null = null;
@@ -81,11 +80,6 @@ export class Applier<M extends MachineSignature> {
     return !this.#waiting.isEmpty;
   }
 
-  /** The size of the commands that are not applied yet. */
-  get waitingBytes(): number {
-    return this.#waitingBytes;
-  }
-
   /**
    * Resolves when no work is left that could wait, with the replica of that moment: the next command may leave more before the
    * caller continues.
@@ -97,9 +91,7 @@ export class Applier<M extends MachineSignature> {
 
   /** Queues an output for the next `run` or a later one. */
   add(output: TotalOrderOutput): void {
-    const bytes = output.type === "deliver" ? sizeOf(output.command) : 0;
-    this.#waiting.add({ output, bytes });
-    this.#waitingBytes += bytes;
+    this.#waiting.add(output);
   }
 
   /** Applies the queued outputs; if that takes long, the rest in later turns. */
@@ -221,15 +213,13 @@ export class Applier<M extends MachineSignature> {
 
   /** Null if the next output delivers nothing that is to be applied. */
   #nextDelivered(): Plain {
-    const output = this.#waiting.first?.output;
+    const output = this.#waiting.first;
     return output?.type === "deliver" && output.index > this.#replica.applied ? output.command : null;
   }
 
   #applyNext(): void {
-    const next = this.#waiting.take();
-    if (next === undefined) return;
-    const { output, bytes } = next;
-    this.#waitingBytes -= bytes;
+    const output = this.#waiting.take();
+    if (output === undefined) return;
     const before = this.#replica;
     if ((output.type === "deliver" || output.type === "restore") && output.index <= before.applied) return;
     const after = replica.onOutput(this.#options.machine, before, output);

@@ -11,7 +11,7 @@
  */
 // Long for a reason: what the rest of the node asks of the protocol goes through this one class.
 
-import { InvariantViolation, isRecord, isTotalOrderOutput, replica, sizeOf } from "@quorate/core";
+import { InvariantViolation, isRecord, isTotalOrderOutput, replica } from "@quorate/core";
 import type { Applied, NodeId, Plain, Protocol, Replica, Signature, State } from "@quorate/core";
 import type { TotalOrderProtocol, TotalOrderView } from "@quorate/core";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
@@ -40,7 +40,6 @@ import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
 import { EarlyMessages } from "./early-messages.ts";
-import { HeldEntries } from "./held-entries.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
 import { once } from "./session-machine.ts";
@@ -77,7 +76,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
   readonly #early: EarlyMessages<S["message"]>;
-  readonly #held: HeldEntries<S["message"]>;
   readonly #outbox: Outbox<S["message"]>;
   readonly #sweeper = new Sweeper();
   readonly #committedMembers = new CommittedMembers();
@@ -92,8 +90,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #view: ProtocolView;
   /** Of the last view that had a leader. */
   #lastLed: Pick<ProtocolView, "leader" | "term"> | null = null;
-  /** Whether commands for the protocol wait until earlier ones are applied. */
-  #isHoldingCommands = false;
   #onReady = (): void => undefined;
 
   constructor({ durable, ...options }: ReplicationOptions<S>) {
@@ -128,12 +124,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       (message) => runnable.isEarly?.(message, stateOf(this.#shell.state)) ?? false,
       (from, message) => this.#shell.receive(from, message),
     );
-    this.#held = new HeldEntries<S["message"]>({
-      isFull: () => this.#isFarBehind,
-      deliver: (from, message) => this.#early.receive(from, message),
-      bytesOf: sizeOf,
-      bytesMax: options.compaction.bytes,
-    });
     const { electionMs } = setup;
     this.#saver = new StateSaver({
       storage,
@@ -269,8 +259,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const read = runnable.readMessage(message);
     if (read === null) return false;
     try {
-      const arrived = runnable.withChunk(read, (chunk) => this.#arrive(chunk));
-      (runnable.isInOrder(arrived) ? this.#held : this.#early).receive(from, arrived);
+      this.#early.receive(
+        from,
+        runnable.withChunk(read, (chunk) => this.#arrive(chunk)),
+      );
       return true;
     } catch (error) {
       // This chunk can't belong to a store.
@@ -438,11 +430,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     return this.#shell.isHung ? null : this.#view.leader;
   }
 
-  /** Whether the commands that are not applied yet take all the memory for the log, so that it must not grow. */
-  get #isFarBehind(): boolean {
-    return this.#applier.waitingBytes >= this.#options.compaction.bytes;
-  }
-
   #request(request: RequestOf<S> | undefined): boolean {
     if (request === undefined) return false;
     this.#requests.push(request);
@@ -452,16 +439,14 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   /**
    * While the disk writes, a member that accepts commands lets them wait: their answers have to wait for its disk anyway, and a
-   * single message with all of them costs less than many small ones. They also wait while this member is far behind with applying:
-   * the clients of a faster member don't wait for this one.
+   * single message with all of them costs less than many small ones.
    */
   #gather(isWriting: boolean): readonly RequestOf<S>[] {
     const gathered = this.#requests;
     this.#requests = [];
     const { runnable, setup } = this.#options;
     const isAccepting = runnable.acceptsAnywhere === true || this.#view.leader === setup.self;
-    this.#isHoldingCommands = isAccepting && this.#isFarBehind;
-    const commands = this.#isHoldingCommands || (isAccepting && isWriting) ? [] : this.#proposals.gather(isAccepting);
+    const commands = isAccepting && isWriting ? [] : this.#proposals.gather(isAccepting);
     if (commands.length > 0) gathered.push({ type: "broadcast", commands });
     const read = this.#reads.gather();
     if (read !== null) gathered.push(replica.readOf({ type: "read", id: read, query: null }));
@@ -567,8 +552,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const hasNews = this.store !== this.#told;
     this.#told = this.store;
     this.#saveIfDue();
-    this.#held.release();
-    if (this.#isHoldingCommands && !this.#isFarBehind) this.#shell.wake();
     if (this.applied >= this.#options.storage.committed || !this.#applier.isBehind) this.#onReady();
     this.#options.listener.onTurn(this.#view, hasNews);
   }

@@ -72,7 +72,6 @@ type Given = {
   readonly checkpoint?: Checkpoint | null;
   readonly save?: (checkpoint: Checkpoint) => Promise<void>;
   readonly storeChunks?: () => Promise<void>;
-  readonly room?: () => Promise<void> | null;
   readonly write?: (durable: Raft["durable"], committed: number) => Promise<void>;
   readonly send?: (to: NodeId, message: Raft["message"]) => void;
   readonly onRefused?: (refusal: unknown) => void;
@@ -88,7 +87,6 @@ export function open({
   checkpoint = null,
   save = done,
   storeChunks = done,
-  room = () => null,
   write = done,
   send = nothing,
   onRefused = nothing,
@@ -102,7 +100,7 @@ export function open({
     origin: "o",
     durable,
     write,
-    storage: { ...IDLE.storage, committed, checkpoint, save, storeChunks, room },
+    storage: { ...IDLE.storage, committed, checkpoint, save, storeChunks },
     send,
     compaction: { commands: commandsMax, bytes: 1_000_000, kept: 0.1, changedBytes: CHANGED_BYTES },
     clock,
