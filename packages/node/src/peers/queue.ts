@@ -1,6 +1,7 @@
 /** Frames that wait for a connection, in order. Their total size is bounded. */
 
 import type { Socket } from "node:net";
+import { Queue } from "../queue.ts";
 
 /** `number` is a question's number, and null for a message. */
 export type Waiting = { readonly frame: Buffer; readonly number: number | null };
@@ -9,9 +10,7 @@ export type Waiting = { readonly frame: Buffer; readonly number: number | null }
 const BATCH_BYTES = 64 * 1024;
 
 export class SendQueue {
-  #waiting: Waiting[] = [];
-  /** The beginning of the queue; earlier items have been taken. */
-  #head = 0;
+  readonly #waiting = new Queue<Waiting>();
   #bytes = 0;
 
   get bytes(): number {
@@ -19,38 +18,32 @@ export class SendQueue {
   }
 
   get isEmpty(): boolean {
-    return this.#head === this.#waiting.length;
+    return this.#waiting.isEmpty;
   }
 
   push(waiting: Waiting): void {
-    this.#waiting.push(waiting);
+    this.#waiting.add(waiting);
     this.#bytes += waiting.frame.length;
   }
 
   /** The next frames to send together: at least one, unless the queue is empty. */
   take(): readonly Waiting[] {
-    const start = this.#head;
+    const taken: Waiting[] = [];
     let bytes = 0;
-    for (let next = this.#waiting[this.#head]; next !== undefined; next = this.#waiting[this.#head]) {
+    for (let next = this.#waiting.first; next !== undefined; next = this.#waiting.first) {
       if (bytes > 0 && bytes + next.frame.length > BATCH_BYTES) break;
       bytes += next.frame.length;
-      this.#head += 1;
+      taken.push(next);
+      this.#waiting.take();
     }
-    const taken = this.#waiting.slice(start, this.#head);
     this.#bytes -= bytes;
-    // Removes taken items once they make up half of the array, so that each frame is moved once on average.
-    if (2 * this.#head >= this.#waiting.length) {
-      this.#waiting = this.#waiting.slice(this.#head);
-      this.#head = 0;
-    }
     return taken;
   }
 
   /** Empties the queue, and returns its content. */
   clear(): readonly Waiting[] {
-    const left = this.#waiting.slice(this.#head);
-    this.#waiting = [];
-    this.#head = 0;
+    const left: Waiting[] = [];
+    for (let next = this.#waiting.take(); next !== undefined; next = this.#waiting.take()) left.push(next);
     this.#bytes = 0;
     return left;
   }
