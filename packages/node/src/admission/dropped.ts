@@ -5,9 +5,7 @@
 
 import type { NodeId } from "@quorate/core";
 import type { Peers } from "../peers/index.ts";
-import type { Question } from "../server/member-words.ts";
-
-const ANSWER_MS = 5_000;
+import { tellDropped } from "../server/tell-dropped.ts";
 
 export class DroppedMessages {
   readonly #senders = new Set<NodeId>();
@@ -23,14 +21,10 @@ export class DroppedMessages {
 
   /** Called when this member is admitted, and after that for each new connection. `onLoss` tells its own protocol. */
   report(peers: Pick<Peers, "ask" | "status">, onLoss: (to: NodeId) => void): void {
-    const question: Question = { type: "dropped" };
     for (const { peer, isConnected } of peers.status()) {
       if (!isConnected) continue;
       if (this.#receivers.delete(peer)) onLoss(peer);
-      if (!this.#senders.delete(peer)) continue;
-      peers.ask(peer, question, ANSWER_MS).catch(() => {
-        // It runs an earlier version, or the connection broke. It then sends them again later.
-      });
+      if (this.#senders.delete(peer)) tellDropped(peers, peer);
     }
   }
 }

@@ -62,6 +62,8 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
   // Followers refuse entries that overtake others, and these are then sent again.
   isInOrder: ({ type }) => type === "append" || type === "install",
 
+  hasEntries: (message) => message.type === "append" && message.entries.length > 0,
+
   view(config, state) {
     return {
       leader: knownLeader(config, state),

@@ -107,6 +107,9 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
     }
   },
 
+  // Not promises: a candidate gets their entries once, and all clients wait for it.
+  hasEntries: ({ type }) => type === "accept" || type === "chosenSlots",
+
   view(config, state) {
     const { nodes, learners } = groupOf(state);
     return {

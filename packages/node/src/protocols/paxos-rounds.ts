@@ -80,6 +80,11 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
   // A message of the next round that overtakes the last ones of this round would be ignored.
   isInOrder: ({ type }) => type === "consensus" || type === "messages",
 
+  hasEntries: (message) =>
+    message.type === "consensus"
+      ? "value" in message.message
+      : message.type === "messages" || message.type === "decisions",
+
   isEarly: (message, state) => message.type === "consensus" && message.round > latestDurable(state).instance.round,
 
   view(config, state) {
@@ -102,6 +107,16 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
   logged({ log: entries }) {
     const all = log.slice(entries, log.firstIndex(entries), log.lastIndex(entries));
     return all.flatMap(({ content }) => (content.type === "command" ? [content.command] : []));
+  },
+
+  unlogged({ self }, { volatile }) {
+    const { first, contents } = volatile.undelivered.find(({ from }) => from === self) ?? { first: 1, contents: [] };
+    const done = first - 1;
+    return {
+      done,
+      last: done + contents.length,
+      between: (after, through) => contents.slice(after - done, through - done),
+    };
   },
 
   snapshot({ snapshot }) {

@@ -61,6 +61,8 @@ export const raftRunnable: Runnable<Raft> = {
   isInOrder: (message) =>
     message.type === "installSnapshot" || (message.type === "appendEntries" && message.entries.length > 0),
 
+  hasEntries: (message) => message.type === "appendEntries" && message.entries.length > 0,
+
   // If both are lost, the answer to the next heartbeat has the same match index, or a later one.
   repeats(message, earlier) {
     if (message.type !== "appendEntriesReply" || earlier.type !== "appendEntriesReply") return false;

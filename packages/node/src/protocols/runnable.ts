@@ -40,6 +40,13 @@ export type ProtocolView = {
 /** A leader's knowledge about another member. `match` is the index up to which that member certainly has the order. */
 export type Follower = { readonly node: NodeId; readonly match: number; readonly isActive: boolean };
 
+/** Numbered values that wait in line: those after the number `done`, up to and including `last`. */
+export type Waiting = {
+  readonly done: number;
+  readonly last: number;
+  readonly between: (after: number, through: number) => readonly Plain[];
+};
+
 /**
  * Why the protocol does not carry out a request of an operator, or of the member itself.
  *
@@ -67,6 +74,8 @@ export type Runnable<S extends Signature> = {
   readonly acceptsAnywhere?: true;
   /** Whether a message is one of many that should arrive in the order of sending. Others may overtake each other. */
   isInOrder(message: S["message"]): boolean;
+  /** Whether a message brings entries for the log. Such messages wait while this member is far behind with applying. */
+  hasEntries(message: S["message"]): boolean;
   /** Whether the protocol would drop a message now, but can use it soon. Without this function, no message waits. */
   isEarly?(message: S["message"], state: State<S>): boolean;
   /**
@@ -87,6 +96,8 @@ export type Runnable<S extends Signature> = {
   readonly keepsAcknowledged?: true;
   /** The commands in the log, committed or not. */
   logged(durable: S["durable"]): readonly Plain[];
+  /** What this member has accepted, and what is not in its log yet. Missing if accepted commands enter the log at once. */
+  unlogged?(config: S["config"], state: State<S>): Waiting;
   /** The snapshot that replaces the beginning of the log. Null if there is none. */
   snapshot(durable: S["durable"]): Checkpoint | null;
   /**

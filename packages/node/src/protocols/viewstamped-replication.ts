@@ -104,6 +104,8 @@ export const viewstampedReplicationRunnable: Runnable<ViewstampedReplication> = 
     }
   },
 
+  hasEntries: ({ type }) => type === "prepare" || type === "newState",
+
   view(config, state) {
     const { role } = state.volatile;
     return {

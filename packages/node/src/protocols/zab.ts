@@ -71,6 +71,8 @@ export const zabRunnable: Runnable<Zab> = {
   // Followers refuse transactions that overtake others, and deliver what is committed as soon as they have it.
   isInOrder: ({ type }) => type === "newLeader" || type === "propose" || type === "commit" || type === "snap",
 
+  hasEntries: (message) => (message.type === "newLeader" || message.type === "propose") && message.entries.length > 0,
+
   view(config, state) {
     const { voters, observers, oldVoters } = configurationOf(config, state);
     return {

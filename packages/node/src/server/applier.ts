@@ -4,7 +4,7 @@
  * steps between commands.
  */
 
-import { replica } from "@quorate/core";
+import { replica, sizeOf } from "@quorate/core";
 import type { MachineSignature, Plain, Replica, StateMachine, TotalOrderOutput } from "@quorate/core";
 import { Queue } from "../queue.ts";
 
@@ -50,7 +50,9 @@ const TIDY_MS = 2;
 export class Applier<M extends MachineSignature> {
   readonly #options: Omit<ApplierOptions<M>, "replica">;
   #replica: Replica<M>;
-  readonly #waiting = new Queue<TotalOrderOutput>();
+  readonly #waiting = new Queue<{ readonly output: TotalOrderOutput; readonly bytes: number }>();
+  #waitingBytes = 0;
+  #appliedBytes = 0;
   /** The unfinished preparation of the next output, or null. */
   #work: Generator<unknown, void> | null = null;
   #turn: NodeJS.Immediate | null = null;
@@ -80,6 +82,16 @@ export class Applier<M extends MachineSignature> {
     return !this.#waiting.isEmpty;
   }
 
+  /** The size of the commands that are not applied yet. */
+  get waitingBytes(): number {
+    return this.#waitingBytes;
+  }
+
+  /** The size of all other commands that were added. */
+  get appliedBytes(): number {
+    return this.#appliedBytes;
+  }
+
   /**
    * Resolves when no work is left that could wait, with the replica of that moment: the next command may leave more before the
    * caller continues.
@@ -91,7 +103,9 @@ export class Applier<M extends MachineSignature> {
 
   /** Queues an output for the next `run` or a later one. */
   add(output: TotalOrderOutput): void {
-    this.#waiting.add(output);
+    const bytes = output.type === "deliver" ? sizeOf(output.command) : 0;
+    this.#waiting.add({ output, bytes });
+    this.#waitingBytes += bytes;
   }
 
   /** Applies the queued outputs; if that takes long, the rest in later turns. */
@@ -213,13 +227,16 @@ export class Applier<M extends MachineSignature> {
 
   /** Null if the next output delivers nothing that is to be applied. */
   #nextDelivered(): Plain {
-    const output = this.#waiting.first;
+    const output = this.#waiting.first?.output;
     return output?.type === "deliver" && output.index > this.#replica.applied ? output.command : null;
   }
 
   #applyNext(): void {
-    const output = this.#waiting.take();
-    if (output === undefined) return;
+    const next = this.#waiting.take();
+    if (next === undefined) return;
+    const { output, bytes } = next;
+    this.#waitingBytes -= bytes;
+    this.#appliedBytes += bytes;
     const before = this.#replica;
     if ((output.type === "deliver" || output.type === "restore") && output.index <= before.applied) return;
     const after = replica.onOutput(this.#options.machine, before, output);

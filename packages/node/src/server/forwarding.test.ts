@@ -128,6 +128,8 @@ class World {
       unansweredBytesMax: 60,
       verdictMs: 50,
       linearize: () => Promise.resolve(),
+      admits: () => true,
+      isUpkeep: () => false,
       retryMs: 10,
       forward: (_leader: NodeId, commands) =>
         new Promise((resolve, reject) => {

@@ -51,6 +51,7 @@ import type { Replication } from "./replication-types.ts";
 import { snapshotFile } from "./snapshot-file.ts";
 import { PendingBytes } from "./pending-bytes.ts";
 import { SpaceAlarm } from "./quota.ts";
+import { tellDropped } from "./tell-dropped.ts";
 
 export class Member implements Backend {
   readonly clusterId: string;
@@ -401,6 +402,8 @@ export class Member implements Backend {
         if (this.#isLeader()) this.#lessor.onApplied(command, this.term, isOk);
       },
       onApplyFailed: (index, command, error) => events.onApplyFailed?.(index, command, error),
+      onEntriesHeld: () => events.onEntriesHeld?.(),
+      onDropped: (from) => tellDropped(this.#options.peers, from),
       onCompacted: (before) => {
         for (const listener of this.#appliedListeners) listener(before);
       },

@@ -54,6 +54,10 @@ export type ProposalsOptions<C extends Plain> = {
   readonly leader: () => NodeId | null;
   /** Resolves when this member has applied everything that is committed now. */
   readonly linearize: () => Promise<void>;
+  /** Whether this member accepts so many new commands, its own or forwarded ones. See `Overload`. */
+  readonly admits: (count: number) => boolean;
+  /** Whether a command is accepted without that question. */
+  readonly isUpkeep: (command: C) => boolean;
 };
 
 /**
@@ -61,6 +65,9 @@ export type ProposalsOptions<C extends Plain> = {
  * what may be uncommitted would be refused again and again.
  */
 const LOT_COMMANDS_MAX = 4_096;
+
+/** The reason of an overloaded leader's refusal. Sending the commands again and again would only add to its work. */
+const OVERLOADED = "overloaded";
 
 export class Proposals<C extends Plain, R> {
   readonly #options: ProposalsOptions<C>;
@@ -101,9 +108,9 @@ export class Proposals<C extends Plain, R> {
         return;
       }
       const bytes = sizeOf(command);
-      const { pendingMax, pendingBytesMax } = this.#options;
+      const { pendingMax, pendingBytesMax, admits, isUpkeep } = this.#options;
       const isLong = this.#pending.size > 0 && this.#pendingBytes + bytes > pendingBytesMax;
-      if (isLong || this.#pending.size >= pendingMax) {
+      if (isLong || this.#pending.size >= pendingMax || !(isUpkeep(command) || admits(1))) {
         reject(new MemberError("tooManyRequests"));
         return;
       }
@@ -127,6 +134,11 @@ export class Proposals<C extends Plain, R> {
     return new Promise((answer, forget) => {
       if (this.#isStopped || commands.length === 0) {
         answer(this.#isStopped ? { type: "refused", reason: "stopped" } : { type: "applied" });
+        return;
+      }
+      const { admits, isUpkeep } = this.#options;
+      if (!commands.every(({ command }) => isUpkeep(command)) && !admits(commands.length)) {
+        answer({ type: "refused", reason: OVERLOADED });
         return;
       }
       this.#forwarded.push({ commands, answer, forget });
@@ -246,9 +258,14 @@ export class Proposals<C extends Plain, R> {
     this.#receivers.set(handed, leader);
     const verdict = await this.#options.forward(leader, commands).catch(() => null);
     this.#receivers.delete(handed);
-    if (verdict === null) this.#giveUpLost(lot);
-    else if (verdict.type !== "applied")
-      this.#handOverAgain(commands.flatMap(({ number }) => this.#pending.get(number) ?? []));
+    if (verdict === null) return this.#giveUpLost(lot);
+    if (verdict.type === "applied") return;
+    if (verdict.type === "refused" && verdict.reason === OVERLOADED) {
+      for (const { number, command } of commands) {
+        if (!this.#options.isUpkeep(command)) this.#remove(number)?.reject(new MemberError("tooManyRequests"));
+      }
+    }
+    this.#handOverAgain(commands.flatMap(({ number }) => this.#pending.get(number) ?? []));
   }
 
   /**

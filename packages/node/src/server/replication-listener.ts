@@ -1,3 +1,4 @@
+import type { NodeId } from "@quorate/core";
 import type { ProtocolView, Refusal } from "../protocols/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { ClientCommand, StoreCommand } from "../store/types.ts";
@@ -18,6 +19,10 @@ export type ReplicationListener = {
   onSlowApply(command: ClientCommand, ms: number): void;
   /** A command could not be applied because of an internal error. No member has changed its store. */
   onApplyFailed(index: number, command: ClientCommand, error: Error): void;
+  /** Entries had to wait, since this member is far behind with applying. */
+  onEntriesHeld(): void;
+  /** Messages of that member were dropped for the same reason, and it should send them again now. */
+  onDropped(from: NodeId): void;
   onFlush(ms: number): void;
   onPause(ms: number): void;
   onHung(isHung: boolean): void;

@@ -40,8 +40,10 @@ import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
 import { EarlyMessages } from "./early-messages.ts";
+import { HeldEntries } from "./held-entries.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
+import { isUpkeep, Overload } from "./overload.ts";
 import { once } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
@@ -76,6 +78,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
   readonly #early: EarlyMessages<S["message"]>;
+  readonly #held: HeldEntries<S["message"]>;
+  readonly #overload: Overload<S>;
   readonly #outbox: Outbox<S["message"]>;
   readonly #sweeper = new Sweeper();
   readonly #committedMembers = new CommittedMembers();
@@ -101,6 +105,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     };
     const retryMs = setup.heartbeatMs / 4;
     const common = { origin: options.origin, clock, timeoutMs: requestTimeoutMs, pendingMax, retryMs, wake };
+    this.#overload = new Overload(runnable, this.#config, requestTimeoutMs);
     this.#proposals = new Proposals({
       ...common,
       pendingBytesMax: memoryShares().pendingBytes,
@@ -110,6 +115,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       forward: options.forward,
       leader: () => this.#knownLeader(),
       linearize: () => this.linearize(),
+      admits: (count) => !this.#isAccepting || this.#overload.admits(count),
+      isUpkeep,
     });
     const lostMs = setup.electionMs / 2;
     this.#reads = new LinearizableReads({ ...common, lostMs, hasLeader: () => this.#knownLeader() !== null });
@@ -170,6 +177,16 @@ export class ReplicatedStore<S extends Signature> implements Replication {
         this.#onSlice();
       },
       onFailure,
+    });
+    this.#held = new HeldEntries<S["message"]>({
+      kinds: runnable,
+      backlog: this.#applier,
+      bytesMax: options.compaction.bytes,
+      electionMs,
+      clock,
+      deliver: (from, message) => this.#early.receive(from, message),
+      onHeld: () => listener.onEntriesHeld(),
+      onDropped: (from) => listener.onDropped(from),
     });
     const { applied } = this.#applier.replica;
     for (const delivery of runnable.deliveries(durable, applied, storage.committed)) this.#applier.add(delivery);
@@ -259,7 +276,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const read = runnable.readMessage(message);
     if (read === null) return false;
     try {
-      this.#early.receive(
+      this.#held.receive(
         from,
         runnable.withChunk(read, (chunk) => this.#arrive(chunk)),
       );
@@ -430,6 +447,12 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     return this.#shell.isHung ? null : this.#view.leader;
   }
 
+  /** Whether this member gives commands to the protocol itself. */
+  get #isAccepting(): boolean {
+    const { runnable, setup } = this.#options;
+    return runnable.acceptsAnywhere === true || this.#view.leader === setup.self;
+  }
+
   #request(request: RequestOf<S> | undefined): boolean {
     if (request === undefined) return false;
     this.#requests.push(request);
@@ -444,8 +467,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #gather(isWriting: boolean): readonly RequestOf<S>[] {
     const gathered = this.#requests;
     this.#requests = [];
-    const { runnable, setup } = this.#options;
-    const isAccepting = runnable.acceptsAnywhere === true || this.#view.leader === setup.self;
+    const isAccepting = this.#isAccepting;
     const commands = isAccepting && isWriting ? [] : this.#proposals.gather(isAccepting);
     if (commands.length > 0) gathered.push({ type: "broadcast", commands });
     const read = this.#reads.gather();
@@ -531,9 +553,11 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     if (before.leader !== this.#view.leader || before.term !== this.#view.term) {
       this.#proposals.onLeaderChange();
       this.#reads.onLeaderChange();
+      this.#held.onLeaderChange();
       if (this.#view.leader !== null) this.#onLed(this.#view);
     }
     this.#early.release();
+    this.#overload.look(this.#options.clock.now(), stateOf(state), this.applied, this.#view.lastIndex);
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
     else this.#onSlice();
@@ -552,6 +576,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const hasNews = this.store !== this.#told;
     this.#told = this.store;
     this.#saveIfDue();
+    this.#held.release();
     if (this.applied >= this.#options.storage.committed || !this.#applier.isBehind) this.#onReady();
     this.#options.listener.onTurn(this.#view, hasNews);
   }

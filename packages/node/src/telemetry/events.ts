@@ -54,6 +54,9 @@ export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents
         "the cluster refuses writes until there is space and an operator has cleared the alarm NOSPACE",
       );
     },
+    onEntriesHeld: () => {
+      metrics.onEntriesHeld();
+    },
     onStrange(what, details) {
       metrics.onStrange();
       log.warn({ details }, what);

@@ -127,6 +127,7 @@ test("a member's events are counted", async () => {
   made.member.onProposal("failed", { type: "compact", revision: 1 });
   made.member.onPause(1500);
   made.member.onHung(true);
+  made.member.onEntriesHeld();
   made.member.onFlush(3);
   made.member.onSlowApply();
   made.member.onApplyFailed();
@@ -148,6 +149,7 @@ test("a member's events are counted", async () => {
       "etcd_server_proposals_failed",
       "quorate_pause",
       "quorate_disk",
+      "quorate_held",
     ),
   ).toEqual([
     'quorate_commands_applied_total{type="compact"} 2',
@@ -156,6 +158,7 @@ test("a member's events are counted", async () => {
     "quorate_pauses_total 1",
     "quorate_pause_seconds_total 1.5",
     "quorate_disk_hung 1",
+    "quorate_held_messages_total 1",
   ]);
   expect(await lines(made, 'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.00')).toEqual([
     'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.001"} 0',

@@ -50,6 +50,7 @@ export type MemberMetrics = {
   onFlush(ms: number): void;
   onPause(ms: number): void;
   onHung(isHung: boolean): void;
+  onEntriesHeld(): void;
   onStrange(): void;
   onSetback(): void;
 };
@@ -127,6 +128,11 @@ function memberMetrics(registry: Registry): MemberMetrics {
   const pauses = counter(registry, "quorate_pauses_total", "Times that this process was paused.");
   const paused = counter(registry, "quorate_pause_seconds_total", "Total time that this process was paused.");
   const hung = gauge(registry, "quorate_disk_hung", "Whether the disk does not answer.");
+  const held = counter(
+    registry,
+    "quorate_held_messages_total",
+    "Messages with entries that came while this member was far behind with applying.",
+  );
   const invalid = counter(registry, "quorate_invalid_messages_total", "Messages that no correct member sends.");
   const retried = counter(registry, "quorate_retried_errors_total", "Errors after which this member tries again.");
   const formerInvalid = counter(registry, "quorate_strange_messages_total", "As quorate_invalid_messages_total.");
@@ -165,6 +171,9 @@ function memberMetrics(registry: Registry): MemberMetrics {
     },
     onHung: (isHung) => {
       hung.set(isHung ? 1 : 0);
+    },
+    onEntriesHeld: () => {
+      held.inc();
     },
     onStrange: () => {
       invalid.inc();

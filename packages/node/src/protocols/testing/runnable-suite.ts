@@ -201,6 +201,21 @@ export function testRunnable<S extends Signature>(runnable: Runnable<S>): void {
       expect([before, copies()]).toEqual([1, 0]);
     });
 
+    test("tells messages with entries from heartbeats", () => {
+      const trio = new Trio(runnable);
+      const leader = trio.led();
+      trio.beat();
+      trio.slow = members.find((id) => id !== leader) ?? null;
+      trio.beat();
+      trio.broadcast("entry");
+      trio.beat();
+      const kinds = trio.delayed.map(({ message }) => {
+        const read = runnable.readMessage(message);
+        return [read !== null && runnable.hasEntries(read), JSON.stringify(message).includes('"entry"')].join();
+      });
+      expect(new Set(kinds)).toEqual(new Set(["false,false", "true,true"]));
+    });
+
     test("refuses messages of another form", () => {
       expect(runnable.readMessage({ type: "hello" })).toBeNull();
       expect(runnable.readMessage(null)).toBeNull();

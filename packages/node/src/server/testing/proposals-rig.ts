@@ -15,6 +15,7 @@ export class Rig {
   readonly clock: FakeClock = new FakeClock();
   leader: NodeId | null = leader;
   wakes = 0;
+  isOverloaded = false;
   readonly forwarded: {
     readonly to: NodeId;
     readonly commands: readonly Addressed<string>[];
@@ -43,6 +44,8 @@ export class Rig {
         this.wakes += 1;
       },
       leader: () => this.leader,
+      admits: () => !this.isOverloaded,
+      isUpkeep: (command) => command.startsWith("upkeep"),
       linearize: () => new Promise((resolve, reject) => this.reads.push({ resolve, reject })),
     });
   }

@@ -11,6 +11,8 @@ export const QUIET_LISTENER: ReplicationListener = {
   onTurn: nothing,
   onSlowApply: nothing,
   onApplyFailed: nothing,
+  onEntriesHeld: nothing,
+  onDropped: nothing,
   onFlush: nothing,
   onPause: nothing,
   onHung: nothing,

@@ -1,0 +1,73 @@
+import { log } from "@quorate/core";
+import type { Raft, State } from "@quorate/core";
+import { expect, test } from "vitest";
+import { raftRunnable } from "../protocols/raft.ts";
+import { isUpkeep, Overload, OVERDUE_BYTES } from "./overload.ts";
+import { initial, put, setup } from "./testing/replication-rig.ts";
+
+const TIMEOUT_MS = 1_000;
+
+/**
+ * A log of so many commands, which together are twice as large as what may be overdue. The function lets time pass with a look every
+ * 20 ms, and returns how many of 100 new commands are accepted then.
+ */
+function watched(count: number) {
+  const config = raftRunnable.config(setup);
+  const entry = { type: "command", term: 1, command: "v".repeat((2 * OVERDUE_BYTES) / count) } as const;
+  const durable = { ...initial, log: log.append(initial.log, Array(count).fill(entry)) };
+  const state: State<Raft> = { ...raftRunnable.protocol.start(config, initial).state, durable };
+  const overload = new Overload(raftRunnable, config, TIMEOUT_MS);
+  let now = 0;
+  return (ms: number, applied: number, lastIndex: number): number => {
+    for (const end = now + ms; now < end; now += 20) overload.look(now, state, applied, lastIndex);
+    return Array.from({ length: 100 }).filter(() => overload.admits(1)).length;
+  };
+}
+
+test.each([4, 4_096])("%i commands are an overload just before their timeout", (count) => {
+  const after = watched(count);
+  expect(after(800, 0, count)).toBe(100);
+  expect(after(20, 0, count)).toBe(0);
+});
+
+test("much that is overdue is an overload, however much was applied just now", () => {
+  const after = watched(100);
+  after(800, 0, 100);
+  expect(after(20, 50, 100)).toBe(0);
+});
+
+test("recent commands don't count, however old the one before them is", () => {
+  const after = watched(4);
+  expect(after(5_000, 0, 1)).toBe(100);
+  expect(after(800, 0, 4)).toBe(100);
+  expect(after(20, 0, 4)).toBe(0);
+});
+
+test("entries that have replaced old ones are new", () => {
+  const after = watched(4);
+  after(700, 0, 4);
+  after(20, 0, 0);
+  expect(after(800, 0, 4)).toBe(100);
+});
+
+test("afterwards so many commands may wait as were applied of late, until none was refused for a timeout", () => {
+  const after = watched(100);
+  expect(after(2_000, 0, 100)).toBe(0);
+  expect(after(500, 90, 100)).toBe(0);
+  expect(after(20, 97, 100)).toBe(4);
+  expect(after(900, 99, 100)).toBe(0);
+  expect(after(900, 99, 100)).toBe(0);
+  expect(after(1_000, 99, 100)).toBe(100);
+});
+
+test("an overload ends at once when nothing waits, so that clients who have backed off are not refused again", () => {
+  const after = watched(4);
+  expect(after(2_000, 0, 4)).toBe(0);
+  expect(after(20, 4, 4)).toBe(100);
+});
+
+test("leases still expire, and operators can still change the members", () => {
+  expect(isUpkeep({ type: "leaseExpire", id: "1", term: 1, grant: 1 })).toBe(true);
+  expect(isUpkeep({ type: "memberRemove", id: "1" })).toBe(true);
+  expect(isUpkeep(put("key"))).toBe(false);
+});

@@ -1,0 +1,101 @@
+/** Clients write faster than one of three members can follow, with each protocol. No log may grow without end. */
+
+import { describe, expect, onTestFinished, test } from "vitest";
+import { protocols } from "../protocols/index.ts";
+import { MemberError } from "./backend.ts";
+import { OVERDUE_BYTES } from "./overload.ts";
+import type { Replication } from "./replication-types.ts";
+import { put } from "./testing/replication-rig.ts";
+import { Trio } from "./testing/trio-rig.ts";
+
+const VALUE = "v".repeat(100_000);
+/** Sizes in commands. */
+const [LOG, OVERDUE] = [10, Math.ceil(OVERDUE_BYTES / VALUE.length)];
+/** One is sent every 100 ms, and times out after 3 s. */
+const [PUTS, TIMED_OUT_AFTER] = [150, 30];
+/** A backlog above its limit, and all that was uncommitted when it got there. Without limits it would be 120. */
+const UNAPPLIED_MAX = 1.5 * LOG + TIMED_OUT_AFTER + OVERDUE;
+
+for (const protocol of protocols.values()) {
+  protocol((runnable) => {
+    async function started() {
+      const trio = new Trio(runnable, { logBytes: LOG * VALUE.length, requestTimeoutMs: 100 * TIMED_OUT_AFTER });
+      onTestFinished(() => trio.stop());
+      const [leader, follower, third] = await trio.led();
+      // The higher limit after a change of the leader ends.
+      await trio.pass(10_000);
+      const outcomes: string[] = [];
+      const write = (at: Replication) =>
+        at.propose({ ...put(`key ${outcomes.length}`), value: VALUE }).then(
+          () => outcomes.push("ok"),
+          (error: unknown) => outcomes.push(error instanceof MemberError ? error.fault : String(error)),
+        );
+      /** The slow member applies a fifth. Returns the most unapplied commands that any member had. */
+      const load = async (at: Replication) => {
+        let most = 0;
+        for (let number = 0; number < PUTS; number++) {
+          void write(at);
+          if (number % 5 === 0) trio.applyOne();
+          await trio.pass(100);
+          most = Math.max(most, ...trio.members.map((member) => trio.unappliedAt(member)));
+        }
+        return most;
+      };
+      const count = (outcome: string) => outcomes.filter((of) => of === outcome).length;
+      /** Afterwards writes succeed again, all have the same store, and no refused command is in it. */
+      const recover = async (at: Replication) => {
+        trio.slow = null;
+        trio.cutOff = null;
+        trio.applyOne();
+        await trio.pass(10_000);
+        void write(at);
+        await trio.pass(500);
+        expect([outcomes.length, outcomes.at(-1)]).toEqual([PUTS + 1, "ok"]);
+        const { revision } = leader.store;
+        expect(trio.members.map(({ store }) => store.revision)).toEqual([revision, revision, revision]);
+        expect(revision - 1).toBeGreaterThanOrEqual(count("ok"));
+        expect(revision - 1).toBeLessThanOrEqual(PUTS + 1 - count("tooManyRequests"));
+      };
+      return { trio, leader, follower, third, load, count, recover };
+    }
+
+    describe(`with ${runnable.name}`, () => {
+      test("a slow follower falls behind, and the others keep their pace", async () => {
+        const { trio, leader, follower, load, count, recover } = await started();
+        const { term } = leader.view;
+        trio.slow = follower;
+        expect(await load(leader)).toBeLessThanOrEqual(UNAPPLIED_MAX);
+        expect([count("ok"), leader.view.term]).toEqual([PUTS, term]);
+        await recover(leader);
+      });
+
+      test("a slow follower that the quorum needs sets the pace, and the leader stays", async () => {
+        const { trio, leader, follower, third, load, count, recover } = await started();
+        const { term, leader: id } = leader.view;
+        trio.slow = follower;
+        trio.cutOff = third;
+        expect(await load(leader)).toBeLessThanOrEqual(UNAPPLIED_MAX);
+        expect(count("tooManyRequests")).toBeGreaterThan(PUTS / 10);
+        expect([leader.view, follower.view]).toMatchObject(Array(2).fill({ term, leader: id }));
+        await recover(leader);
+      });
+
+      test("the clients of a fast follower don't fill the log of a slow leader", async () => {
+        const { trio, leader, follower, load, count, recover } = await started();
+        trio.slow = leader;
+        expect(await load(follower)).toBeLessThanOrEqual(UNAPPLIED_MAX);
+        // With paxos-rounds, the two fast members go on without it.
+        expect(count(runnable.acceptsAnywhere ? "ok" : "tooManyRequests")).toBeGreaterThan(PUTS / 3);
+        await recover(follower);
+      });
+
+      test("a slow leader refuses the commands of its own clients", async () => {
+        const { trio, leader, load, count, recover } = await started();
+        trio.slow = leader;
+        expect(await load(leader)).toBeLessThanOrEqual(UNAPPLIED_MAX);
+        expect(count("tooManyRequests")).toBeGreaterThan(PUTS / 10);
+        await recover(leader);
+      });
+    });
+  });
+}

@@ -1,0 +1,107 @@
+/** Three replicated stores of any protocol that talk in memory, with a clock that the test controls. */
+
+import { nodeId } from "@quorate/core";
+import type { NodeId, Signature } from "@quorate/core";
+import type { Runnable } from "../../protocols/index.ts";
+import { FakeClock } from "../../shell/fake-clock.ts";
+import { ReplicatedStore } from "../replication.ts";
+import { QUIET_LISTENER } from "./quiet-listener.ts";
+import { IDLE, nothing, setup as alone, turn } from "./replication-rig.ts";
+
+const voters = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
+
+type Limits = { readonly logBytes: number; readonly requestTimeoutMs: number };
+
+export class Trio<S extends Signature> {
+  readonly members: readonly ReplicatedStore<S>[];
+  /** It applies one command for each call of `applyOne`. */
+  slow: ReplicatedStore<S> | null = null;
+  /** All messages and questions to and from it are lost. */
+  cutOff: ReplicatedStore<S> | null = null;
+  /** For each member, the commands that were delivered to it and are not applied yet. */
+  readonly #backlogs = voters.map(() => 0);
+  readonly #clock = new FakeClock();
+  #makeRoom: (() => void) | null = null;
+  #hasRoom = false;
+
+  constructor(runnable: Runnable<S>, { logBytes, requestTimeoutMs }: Limits) {
+    this.members = voters.map((self, at) => {
+      const setup = { ...alone, self, voters, bytesPerMessageMax: 100_000 };
+      const count = (more: number): void => void (this.#backlogs[at] = (this.#backlogs[at] ?? 0) + more);
+      return new ReplicatedStore<S>({
+        ...IDLE,
+        runnable,
+        protocol: runnable.protocol,
+        observer: {
+          returned: nothing,
+          flushed: nothing,
+          left: (effect) => count(effect.type === "output" && effect.output.type === "deliver" ? 1 : 0),
+        },
+        setup,
+        origin: self,
+        durable: runnable.protocol.initial(runnable.config(setup)),
+        write: () => Promise.resolve(),
+        storage: { ...IDLE.storage, room: () => (this.slow === this.members[at] ? this.#room() : null) },
+        send: (to, message) => this.#reached(self, to)?.receive(self, message),
+        forward: (to, commands) =>
+          this.#reached(self, to)?.takeForwarded(commands) ?? Promise.resolve({ type: "unsent" }),
+        compaction: { commands: Infinity, bytes: logBytes, kept: 0.05, changedBytes: Infinity },
+        requestTimeoutMs,
+        clock: this.#clock,
+        random: () => at / voters.length,
+        listener: {
+          ...QUIET_LISTENER,
+          onApplied: () => count(-1),
+          onDropped: (from) => this.#reached(self, from)?.reportLoss(self),
+        },
+      });
+    });
+    for (const member of this.members) member.begin();
+  }
+
+  /** Waits until all know one leader. Returns it and the two others. */
+  async led(): Promise<readonly [ReplicatedStore<S>, ReplicatedStore<S>, ReplicatedStore<S>]> {
+    for (;;) {
+      await this.pass(100);
+      const [id, ...more] = new Set(this.members.map(({ view }) => view.leader));
+      const leader = this.members[voters.findIndex((voter) => voter === id)];
+      const [second, third] = this.members.filter((member) => member !== leader);
+      if (more.length === 0 && leader && second && third) return [leader, second, third];
+    }
+  }
+
+  async pass(ms: number): Promise<void> {
+    for (let left = ms; left > 0; left -= alone.heartbeatMs / 2) {
+      this.#clock.advance(alone.heartbeatMs / 2);
+      for (let times = 0; times < 4; times++) await turn();
+    }
+  }
+
+  /** The commands that a member has in memory and has not applied. */
+  unappliedAt(member: ReplicatedStore<S>): number {
+    const { lastIndex, commitIndex } = member.view;
+    return lastIndex - commitIndex + (this.#backlogs[this.members.indexOf(member)] ?? 0);
+  }
+
+  applyOne(): void {
+    this.#hasRoom = this.#makeRoom !== null;
+    this.#makeRoom?.();
+    this.#makeRoom = null;
+  }
+
+  stop(): void {
+    for (const member of this.members) member.stop();
+  }
+
+  /** The applier asks after each command, and again after each wait. */
+  #room(): Promise<void> | null {
+    if (!this.#hasRoom) return new Promise((resolve) => (this.#makeRoom = resolve));
+    this.#hasRoom = false;
+    return null;
+  }
+
+  #reached(from: NodeId, to: NodeId): ReplicatedStore<S> | undefined {
+    const ends = [from, to].flatMap((id) => this.members[voters.indexOf(id)] ?? []);
+    return ends.some((member) => member === this.cutOff) ? undefined : ends[1];
+  }
+}
