@@ -52,7 +52,7 @@ export class Applier<M extends MachineSignature> {
   #replica: Replica<M>;
   readonly #waiting = new Queue<{ readonly output: TotalOrderOutput; readonly bytes: number }>();
   #waitingBytes = 0;
-  #appliedBytes = 0;
+  #doneBytes = 0;
   /** The unfinished preparation of the next output, or null. */
   #work: Generator<unknown, void> | null = null;
   #turn: NodeJS.Immediate | null = null;
@@ -88,8 +88,8 @@ export class Applier<M extends MachineSignature> {
   }
 
   /** The size of all other commands that were added. */
-  get appliedBytes(): number {
-    return this.#appliedBytes;
+  get doneBytes(): number {
+    return this.#doneBytes;
   }
 
   /**
@@ -236,7 +236,7 @@ export class Applier<M extends MachineSignature> {
     if (next === undefined) return;
     const { output, bytes } = next;
     this.#waitingBytes -= bytes;
-    this.#appliedBytes += bytes;
+    this.#doneBytes += bytes;
     const before = this.#replica;
     if ((output.type === "deliver" || output.type === "restore") && output.index <= before.applied) return;
     const after = replica.onOutput(this.#options.machine, before, output);

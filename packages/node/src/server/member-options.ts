@@ -30,8 +30,8 @@ export type MemberEvents = {
   onHung(isHung: boolean): void;
   /** This member raises the alarm NOSPACE, after which all members refuse writes. Optional, as above. */
   onSpaceAlarm?(shortage: Shortage): void;
-  /** Called for each message whose entries have to wait, since this member is far behind with applying. Optional, as above. */
-  onEntriesHeld?(): void;
+  /** A message had to wait: see `HeldMessages`. Optional, as above. */
+  onMessageHeld?(): void;
   /** An input that no correct member of this version sends. */
   onStrange(what: string, details: { readonly [name: string]: Plain }): void;
   /** An error after which the member tries again by itself. */

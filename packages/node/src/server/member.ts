@@ -402,7 +402,7 @@ export class Member implements Backend {
         if (this.#isLeader()) this.#lessor.onApplied(command, this.term, isOk);
       },
       onApplyFailed: (index, command, error) => events.onApplyFailed?.(index, command, error),
-      onEntriesHeld: () => events.onEntriesHeld?.(),
+      onMessageHeld: () => events.onMessageHeld?.(),
       onDropped: (from) => tellDropped(this.#options.peers, from),
       onCompacted: (before) => {
         for (const listener of this.#appliedListeners) listener(before);

@@ -19,8 +19,8 @@ export type ReplicationListener = {
   onSlowApply(command: ClientCommand, ms: number): void;
   /** A command could not be applied because of an internal error. No member has changed its store. */
   onApplyFailed(index: number, command: ClientCommand, error: Error): void;
-  /** Entries had to wait, since this member is far behind with applying. */
-  onEntriesHeld(): void;
+  /** A message had to wait, since this member is far behind with applying commands or storing a snapshot. */
+  onMessageHeld(): void;
   /** Messages of that member were dropped for the same reason, and it should send them again now. */
   onDropped(from: NodeId): void;
   onFlush(ms: number): void;

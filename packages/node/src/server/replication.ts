@@ -11,7 +11,7 @@
  */
 // Long for a reason: what the rest of the node asks of the protocol goes through this one class.
 
-import { InvariantViolation, isRecord, isTotalOrderOutput, replica } from "@quorate/core";
+import { isRecord, isTotalOrderOutput, replica } from "@quorate/core";
 import type { Applied, NodeId, Plain, Protocol, Replica, Signature, State } from "@quorate/core";
 import type { TotalOrderProtocol, TotalOrderView } from "@quorate/core";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
@@ -26,7 +26,6 @@ import {
   isSwept,
   membersOf,
   pagesOf,
-  receivedChunk,
   sentChunk,
   Sweeper,
 } from "../store/index.ts";
@@ -39,8 +38,7 @@ import type { AddressedMachine } from "./command-origin.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
-import { EarlyMessages } from "./early-messages.ts";
-import { HeldEntries } from "./held-entries.ts";
+import { Inbox } from "./inbox.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
 import { isUpkeep, Overload } from "./overload.ts";
@@ -77,8 +75,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #applier: Applier<AddressedStore>;
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
-  readonly #early: EarlyMessages<S["message"]>;
-  readonly #held: HeldEntries<S["message"]>;
+  readonly #inbox: Inbox<S>;
   readonly #overload: Overload<S>;
   readonly #outbox: Outbox<S["message"]>;
   readonly #sweeper = new Sweeper();
@@ -127,10 +124,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       runnable.repeats?.(message, earlier) ?? false;
     // So every other heartbeat is answered at least.
     this.#repeated = new RepeatedAnswers(repeats, setup.heartbeatMs / 2, clock);
-    this.#early = new EarlyMessages(
-      (message) => runnable.isEarly?.(message, stateOf(this.#shell.state)) ?? false,
-      (from, message) => this.#shell.receive(from, message),
-    );
     const { electionMs } = setup;
     this.#saver = new StateSaver({
       storage,
@@ -178,15 +171,18 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       },
       onFailure,
     });
-    this.#held = new HeldEntries<S["message"]>({
-      kinds: runnable,
-      backlog: this.#applier,
-      bytesMax: options.compaction.bytes,
+    this.#inbox = new Inbox({
+      runnable,
+      state: () => stateOf(this.#shell.state),
+      commands: this.#applier,
+      logBytes: options.compaction.bytes,
+      storeChunks: (chunks) => storage.storeChunks(chunks),
       electionMs,
       clock,
-      deliver: (from, message) => this.#early.receive(from, message),
-      onHeld: () => listener.onEntriesHeld(),
+      deliver: (from, message) => this.#shell.receive(from, message),
+      onHeld: () => listener.onMessageHeld(),
       onDropped: (from) => listener.onDropped(from),
+      onFailure,
     });
     const { applied } = this.#applier.replica;
     for (const delivery of runnable.deliveries(durable, applied, storage.committed)) this.#applier.add(delivery);
@@ -272,20 +268,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   receive(from: NodeId, message: Plain): boolean {
-    const { runnable } = this.#options;
-    const read = runnable.readMessage(message);
-    if (read === null) return false;
-    try {
-      this.#held.receive(
-        from,
-        runnable.withChunk(read, (chunk) => this.#arrive(chunk)),
-      );
-      return true;
-    } catch (error) {
-      // This chunk can't belong to a store.
-      if (error instanceof InvariantViolation) return false;
-      throw error;
-    }
+    return this.#inbox.receive(from, message);
   }
 
   #route(to: NodeId, message: S["message"]): void {
@@ -304,12 +287,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       return sentChunk(chunk, readsEncodedPages(to));
     });
     send(to, sent);
-  }
-
-  #arrive(chunk: Plain): Plain {
-    const received = receivedChunk(chunk);
-    this.#saver.onArrived(received);
-    return received;
   }
 
   transferLeadership(to: NodeId): boolean {
@@ -553,10 +530,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     if (before.leader !== this.#view.leader || before.term !== this.#view.term) {
       this.#proposals.onLeaderChange();
       this.#reads.onLeaderChange();
-      this.#held.onLeaderChange();
+      this.#inbox.onLeaderChange();
       if (this.#view.leader !== null) this.#onLed(this.#view);
     }
-    this.#early.release();
+    this.#inbox.release();
     this.#overload.look(this.#options.clock.now(), stateOf(state), this.applied, this.#view.lastIndex);
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
@@ -576,7 +553,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const hasNews = this.store !== this.#told;
     this.#told = this.store;
     this.#saveIfDue();
-    this.#held.release();
+    this.#inbox.release();
     if (this.applied >= this.#options.storage.committed || !this.#applier.isBehind) this.#onReady();
     this.#options.listener.onTurn(this.#view, hasNews);
   }

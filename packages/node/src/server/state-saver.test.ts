@@ -54,18 +54,6 @@ test("work that can wait goes on while other commands keep the disk busy, and wa
   expect(steps).toBeGreaterThan(60);
 });
 
-test("all chunks of an arriving snapshot are written as they come", async () => {
-  const { saver, writes, written } = busy();
-  const chunks = [1, 2, 3, 4].map((at) => ({ at }));
-  for (const chunk of chunks.slice(0, 3)) saver.onArrived(chunk);
-  expect(written).toEqual(chunks.slice(0, 1));
-  writes.shift()?.();
-  await expect.poll(() => written).toEqual(chunks.slice(0, 3));
-  for (const chunk of chunks.slice(3)) saver.onArrived(chunk);
-  writes.shift()?.();
-  await expect.poll(() => written).toEqual(chunks);
-});
-
 test("commands that only add data have to wait as well while the state is saved", () => {
   const { saver } = busy();
   const put = { value: "x".repeat(LIMIT) };

@@ -57,9 +57,6 @@ export class StateSaver {
   /** The size of replaced pages that earlier saved states have, and when the last one was saved: null once that was reported. */
   #replaced = 0;
   #savedAt: number | null = null;
-  /** Chunks of an arriving snapshot that are not being written yet. */
-  #arrived: Plain[] = [];
-  #isStoringArrived = false;
   /** When a chunk of this member's snapshot was last sent. */
   #chunkSentAt = -Infinity;
 
@@ -93,12 +90,6 @@ export class StateSaver {
 
   onRestored(): void {
     this.#compaction.onRestored();
-  }
-
-  /** Parts of an arriving snapshot are written to the disk at once, since a whole one may not fit into memory. */
-  onArrived(chunk: Plain): void {
-    this.#arrived.push(chunk);
-    if (!this.#isStoringArrived) this.#storeArrived();
   }
 
   /** With some protocols a member that does not lead sends snapshots too, and does not know what their receivers lack. */
@@ -199,15 +190,5 @@ export class StateSaver {
   /** The size of the data that deletions have moved into the history, and commands have added, since the last write began. */
   get #newBytes(): number {
     return this.#archived + this.#compaction.appliedBytes - this.#relievedAt;
-  }
-
-  #storeArrived(): void {
-    const chunks = this.#arrived;
-    this.#arrived = [];
-    this.#isStoringArrived = true;
-    this.#options.storage.storeChunks(chunks).then(() => {
-      this.#isStoringArrived = false;
-      if (this.#arrived.length > 0) this.#storeArrived();
-    }, this.#options.onFailure);
   }
 }

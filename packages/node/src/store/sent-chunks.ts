@@ -3,7 +3,7 @@
  * the other member checks and stores as they are. Members of earlier versions send and receive the entries themselves.
  */
 
-import { InvariantViolation } from "@quorate/core";
+import { InvariantViolation, sizeOf } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { CodecError, decode } from "../codec.ts";
 import { encodedEntriesOf, Page, ReceivedRuns } from "../pages/page.ts";
@@ -35,6 +35,11 @@ export function receivedChunk(chunk: Plain): Plain {
   const page = pageOf(decoded(chunk));
   if (page instanceof Page) return page;
   throw new InvariantViolation("a byte string in a snapshot should contain the entries of a page, but contains others");
+}
+
+/** The approximate size of a chunk of a snapshot. */
+export function bytesOfChunk(chunk: Plain): number {
+  return chunk instanceof Page ? chunk.bytes : sizeOf(chunk);
 }
 
 function decoded(bytes: Uint8Array): Plain {

@@ -54,8 +54,8 @@ export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents
         "the cluster refuses writes until there is space and an operator has cleared the alarm NOSPACE",
       );
     },
-    onEntriesHeld: () => {
-      metrics.onEntriesHeld();
+    onMessageHeld: () => {
+      metrics.onMessageHeld();
     },
     onStrange(what, details) {
       metrics.onStrange();

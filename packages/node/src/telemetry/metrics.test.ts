@@ -127,7 +127,7 @@ test("a member's events are counted", async () => {
   made.member.onProposal("failed", { type: "compact", revision: 1 });
   made.member.onPause(1500);
   made.member.onHung(true);
-  made.member.onEntriesHeld();
+  made.member.onMessageHeld();
   made.member.onFlush(3);
   made.member.onSlowApply();
   made.member.onApplyFailed();

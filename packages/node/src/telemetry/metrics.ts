@@ -50,7 +50,7 @@ export type MemberMetrics = {
   onFlush(ms: number): void;
   onPause(ms: number): void;
   onHung(isHung: boolean): void;
-  onEntriesHeld(): void;
+  onMessageHeld(): void;
   onStrange(): void;
   onSetback(): void;
 };
@@ -131,7 +131,7 @@ function memberMetrics(registry: Registry): MemberMetrics {
   const held = counter(
     registry,
     "quorate_held_messages_total",
-    "Messages with entries that came while this member was far behind with applying.",
+    "Messages that came while this member was far behind with applying commands or storing a snapshot.",
   );
   const invalid = counter(registry, "quorate_invalid_messages_total", "Messages that no correct member sends.");
   const retried = counter(registry, "quorate_retried_errors_total", "Errors after which this member tries again.");
@@ -172,7 +172,7 @@ function memberMetrics(registry: Registry): MemberMetrics {
     onHung: (isHung) => {
       hung.set(isHung ? 1 : 0);
     },
-    onEntriesHeld: () => {
+    onMessageHeld: () => {
       held.inc();
     },
     onStrange: () => {

@@ -11,7 +11,7 @@ export const QUIET_LISTENER: ReplicationListener = {
   onTurn: nothing,
   onSlowApply: nothing,
   onApplyFailed: nothing,
-  onEntriesHeld: nothing,
+  onMessageHeld: nothing,
   onDropped: nothing,
   onFlush: nothing,
   onPause: nothing,

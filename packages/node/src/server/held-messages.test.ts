@@ -1,7 +1,7 @@
 import { nodeId } from "@quorate/core";
 import { expect, test } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
-import { HeldEntries } from "./held-entries.ts";
+import { HeldMessages } from "./held-messages.ts";
 
 const [leader, other] = [nodeId("leader"), nodeId("other")];
 const KIB = 1024;
@@ -10,10 +10,12 @@ const LIMIT = 1024 * KIB;
 /** A member that is far behind. Its messages are named by letters: entries, a heartbeat in order with them, and a vote. */
 function farBehind() {
   const clock = new FakeClock();
-  const backlog = { appliedBytes: 0, waitingBytes: LIMIT };
+  const backlog = { doneBytes: 0, waitingBytes: LIMIT };
   const seen = { delivered: "", dropped: [] as string[], held: 0 };
-  const held = new HeldEntries<string>({
-    kinds: { hasEntries: (message) => message.length > 1, isInOrder: (message) => message === "h" },
+  const held = new HeldMessages<string>({
+    bringsWork: (message) => message.length > 1,
+    isInOrder: (message) => message === "h",
+    bytesOf: (message) => message.length,
     backlog,
     bytesMax: LIMIT,
     electionMs: 1_000,
@@ -24,7 +26,7 @@ function farBehind() {
   });
   /** Each digit is a message with 128 KiB of entries. */
   const send = (names: string, from = leader) => {
-    for (const name of names) held.receive(from, /\d/.test(name) ? name.padEnd(128 * KIB - 8) : name);
+    for (const name of names) held.receive(from, /\d/.test(name) ? name.padEnd(128 * KIB) : name);
   };
   /** The leader's votes show that it runs. */
   const pass = (ms: number) => {
@@ -58,12 +60,12 @@ test("entries wait with what has to stay in order with them, and neither other m
 
 test("a member takes half as much as it applies, and earlier work does not count", () => {
   const { backlog, seen, held, send } = farBehind();
-  Object.assign(backlog, { appliedBytes: 100 * LIMIT, waitingBytes: 0 });
+  Object.assign(backlog, { doneBytes: 100 * LIMIT, waitingBytes: 0 });
   held.release();
   backlog.waitingBytes = LIMIT;
   send("123456");
   for (const expected of ["1", "12", "12", "123"]) {
-    backlog.appliedBytes += 128 * KIB;
+    backlog.doneBytes += 128 * KIB;
     held.release();
     expect(seen.delivered).toBe(expected);
   }
@@ -89,7 +91,7 @@ test("during a long command, messages come four times in an election timeout, up
   pass(10_000);
   expect(seen).toMatchObject({ delivered: "12345", dropped: [] });
   // From then on, as much as it applies.
-  backlog.appliedBytes += 256 * KIB;
+  backlog.doneBytes += 256 * KIB;
   pass(10_000);
   expect(seen.delivered).toBe("1234567");
 });
