@@ -66,8 +66,9 @@ test("an overload ends at once when nothing waits, so that clients who have back
   expect(after(20, 4, 4)).toBe(100);
 });
 
-test("leases still expire, and operators can still change the members", () => {
+test("leases still end, and operators can still change the members", () => {
   expect(isUpkeep({ type: "leaseExpire", id: "1", term: 1, grant: 1 })).toBe(true);
+  expect(isUpkeep({ type: "leaseRevoke", id: "1" })).toBe(true);
   expect(isUpkeep({ type: "memberRemove", id: "1" })).toBe(true);
   expect(isUpkeep(put("key"))).toBe(false);
 });

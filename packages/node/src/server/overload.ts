@@ -30,6 +30,7 @@ export class Overload<S extends Signature> {
   readonly #logged = new Past();
   readonly #unlogged = new Past();
   readonly #applied = new Past();
+  #done = 0;
   #lookedAt = -Infinity;
   /** When too much was last overdue, or a command was last refused. The overload ends one timeout later, or when nothing waits. */
   #noticedAt = -Infinity;
@@ -52,21 +53,22 @@ export class Overload<S extends Signature> {
     return true;
   }
 
-  /** Call it in each turn. */
-  look(now: number, state: State<S>, applied: number, lastIndex: number): void {
+  /** Call it in each turn. Up to the index `done`, no entry waits to be applied. */
+  look(now: number, state: State<S>, done: number, lastIndex: number): void {
     const timeoutMs = this.#timeoutMs;
+    this.#done = Math.max(this.#done, done);
     if (now - this.#lookedAt < timeoutMs / LOOKS) return;
     this.#lookedAt = now;
     const between: Waiting["between"] = (after, through) => this.#runnable.deliveries(state.durable, after, through);
-    const logged = { done: applied, last: lastIndex, between };
+    const logged = { done: this.#done, last: lastIndex, between };
     const unlogged = this.#runnable.unlogged?.(this.#config, state) ?? NOTHING;
     const overdueMs = timeoutMs * OVERDUE_SHARE;
     const bytes =
       sizeThrough(logged, this.#logged.before(overdueMs, now, logged.last)) +
       sizeThrough(unlogged, this.#unlogged.before(overdueMs, now, unlogged.last));
-    const pace = applied - this.#applied.before(timeoutMs * WAITING_SHARE, now, applied);
+    const pace = logged.done - this.#applied.before(timeoutMs * WAITING_SHARE, now, logged.done);
     const waiting = logged.last - logged.done + unlogged.last - unlogged.done;
-    if (waiting === 0) this.#noticedAt = -Infinity;
+    if (waiting <= 0) this.#noticedAt = -Infinity;
     if (bytes >= OVERDUE_BYTES) [this.#noticedAt, this.#room] = [now, 0];
     else this.#room = now - this.#noticedAt < timeoutMs ? pace - waiting : Infinity;
   }
@@ -105,13 +107,13 @@ export function isUpkeep({ type }: ClientCommand): boolean {
     case "deleteRange":
     case "txn":
     case "leaseGrant":
-    case "leaseRevoke":
     case "sessionOpen":
     case "sessionRequest":
       return false;
     case "compact":
     case "lessor":
     case "leaseExpire":
+    case "leaseRevoke":
     case "membersInit":
     case "memberAdd":
     case "memberRemove":

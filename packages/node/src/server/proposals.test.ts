@@ -375,15 +375,16 @@ describe("under overload", () => {
     expect(rig.proposals.gather(true)).toEqual([own(1, "upkeep"), of(1, "upkeep")]);
   });
 
-  test("a follower passes that refusal on to its clients, and sends only upkeep again", async () => {
+  test("a follower passes that refusal on to its clients, and sends the upkeep again, alone", async () => {
     const [rig, leading] = [new Rig(), Object.assign(new Rig(), { isOverloaded: true })];
     const refused = rig.proposals.propose("a");
     void rig.proposals.propose("upkeep");
     rig.proposals.gather(false);
     for (const { commands, verdict } of rig.forwarded) verdict.resolve(await leading.proposals.takeForwarded(commands));
     await expect(refused).rejects.toMatchObject({ fault: "tooManyRequests" });
+    void rig.proposals.propose("b");
     rig.clock.advance(10);
     rig.proposals.gather(false);
-    expect(rig.forwarded.slice(1).map(({ commands }) => commands)).toEqual([[own(2, "upkeep")]]);
+    expect(rig.forwarded.slice(1).map(({ commands }) => commands)).toEqual([[own(2, "upkeep")], [own(3, "b")]]);
   });
 });

@@ -220,11 +220,9 @@ export class Proposals<C extends Plain, R> {
     this.#expiredBytes = 0;
   }
 
-  #takeOwnLot(handed: Handed): readonly Pending<C, R>[] {
-    const lot = this.#queue.splice(
-      0,
-      fitting(this.#queue, ({ bytes }) => ({ bytes, count: 1 }), this.#options.lotBytes),
-    );
+  #takeOwnLot(handed: Handed, countMax = Infinity): readonly Pending<C, R>[] {
+    const count = fitting(this.#queue, ({ bytes }) => ({ bytes, count: 1 }), this.#options.lotBytes);
+    const lot = this.#queue.splice(0, Math.min(count, countMax));
     for (const pending of lot) pending.handed = handed;
     return lot;
   }
@@ -242,7 +240,9 @@ export class Proposals<C extends Plain, R> {
     this.#dropTimedOut();
     while (this.#queue.length > 0 && hasRoom()) {
       const handed = { leaders: this.#leaders };
-      const lot = this.#takeOwnLot(handed);
+      // An overloaded leader refuses a mixed lot. Its upkeep is then the first in the queue, and is sent alone.
+      const upkeep = this.#queue.findIndex(({ addressed }) => !this.#options.isUpkeep(addressed.command));
+      const lot = this.#takeOwnLot(handed, upkeep > 0 ? upkeep : Infinity);
       const bytes = lot.reduce((sum, pending) => sum + pending.bytes, 0);
       unanswered.bytes += bytes;
       void this.#forwardTo(leader, lot, handed).then(() => {

@@ -534,7 +534,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       if (this.#view.leader !== null) this.#onLed(this.#view);
     }
     this.#inbox.release();
-    this.#overload.look(this.#options.clock.now(), stateOf(state), this.applied, this.#view.lastIndex);
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
     else this.#onSlice();
@@ -554,6 +553,9 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#told = this.store;
     this.#saveIfDue();
     this.#inbox.release();
+    // The last entries may be the protocol's own, which never count as applied.
+    const done = this.#applier.isBehind ? this.applied : this.#view.commitIndex;
+    this.#overload.look(this.#options.clock.now(), stateOf(this.#shell.state), done, this.#view.lastIndex);
     if (this.applied >= this.#options.storage.committed || !this.#applier.isBehind) this.#onReady();
     this.#options.listener.onTurn(this.#view, hasNews);
   }

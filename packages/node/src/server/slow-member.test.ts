@@ -89,6 +89,29 @@ for (const protocol of protocols.values()) {
         await recover(follower);
       });
 
+      test("an overload ends although the log ends with entries of the protocol itself", async () => {
+        const { trio, leader, follower, third } = await started();
+        const write = (value: string) => leader.propose({ ...put("key"), value }).catch((error: unknown) => error);
+        trio.slow = leader;
+        for (let number = 0; number < 2 * OVERDUE; number++) void write(VALUE);
+        await trio.pass(3_000);
+        // Reads are entries with paxos-rounds, and changes of the members with others.
+        void follower.linearize();
+        const { voters } = leader.view;
+        leader.changeMembership(
+          voters.filter((_, at) => trio.members[at] !== third),
+          [],
+        );
+        await trio.pass(500);
+        trio.slow = null;
+        trio.applyOne();
+        expect(await write("v")).toMatchObject({ fault: "tooManyRequests" });
+        await trio.pass(2_000);
+        const written = write("v");
+        await trio.pass(100);
+        expect(await written).toMatchObject({ ok: true });
+      });
+
       test("a slow leader refuses the commands of its own clients", async () => {
         const { trio, leader, load, count, recover } = await started();
         trio.slow = leader;
