@@ -58,13 +58,13 @@ test("entries wait with what has to stay in order with them, and neither other m
   expect(seen).toEqual({ delivered: "h1vh2h34", dropped: [], held: 4 });
 });
 
-test("a member takes half as much as it applies, and earlier work does not count", () => {
+test("a member takes three quarters of what it applies, and earlier work does not count", () => {
   const { backlog, seen, held, send } = farBehind();
   Object.assign(backlog, { doneBytes: 100 * LIMIT, waitingBytes: 0 });
   held.release();
   backlog.waitingBytes = LIMIT;
-  send("123456");
-  for (const expected of ["1", "12", "12", "123"]) {
+  send("12345678");
+  for (const expected of ["1", "12", "123", "1234", "1234"]) {
     backlog.doneBytes += 128 * KIB;
     held.release();
     expect(seen.delivered).toBe(expected);

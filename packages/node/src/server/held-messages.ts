@@ -41,7 +41,7 @@ type Line<Message> = {
 };
 
 /** A member that is far behind takes this share of what it gets done. So its backlog shrinks, and the line does not stand still. */
-const PACE = 1 / 2;
+const PACE = 3 / 4;
 
 /**
  * One command or write can take seconds, and some protocols have their heartbeats among the entries. So a message is delivered after this share

@@ -124,6 +124,12 @@ function follower(
   return { member, forward, listener };
 }
 
+test("a member that has dropped messages tells their sender", () => {
+  const ask = vi.fn(never);
+  follower(ask).listener?.onDropped(leader);
+  expect(ask).toHaveBeenCalledWith(leader, { type: "dropped" }, expect.any(Number));
+});
+
 test("a stopping member asks the others for their leader only if it has handed leadership over", async () => {
   const self = nodeId("00000000000000a1");
   const view = {

@@ -1,15 +1,16 @@
 import { log } from "@quorate/core";
 import type { Raft, State } from "@quorate/core";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { raftRunnable } from "../protocols/raft.ts";
 import { isUpkeep, Overload, OVERDUE_BYTES } from "./overload.ts";
+import { own, Rig } from "./testing/proposals-rig.ts";
 import { initial, put, setup } from "./testing/replication-rig.ts";
 
 const TIMEOUT_MS = 1_000;
 
 /**
  * A log of so many commands, which together are twice as large as what may be overdue. The function lets time pass with a look every
- * 20 ms, and returns how many of 100 new commands are accepted then.
+ * 20 ms, and returns how many of 100 new lots are accepted then.
  */
 function watched(count: number) {
   const config = raftRunnable.config(setup);
@@ -18,9 +19,9 @@ function watched(count: number) {
   const state: State<Raft> = { ...raftRunnable.protocol.start(config, initial).state, durable };
   const overload = new Overload(raftRunnable, config, TIMEOUT_MS);
   let now = 0;
-  return (ms: number, applied: number, lastIndex: number): number => {
+  return (ms: number, applied: number, lastIndex: number, lot = 1): number => {
     for (const end = now + ms; now < end; now += 20) overload.look(now, state, applied, lastIndex);
-    return Array.from({ length: 100 }).filter(() => overload.admits(1)).length;
+    return Array.from({ length: 100 }).filter(() => overload.admits(lot)).length;
   };
 }
 
@@ -55,6 +56,7 @@ test("afterwards so many commands may wait as were applied of late, until none w
   expect(after(2_000, 0, 100)).toBe(0);
   expect(after(500, 90, 100)).toBe(0);
   expect(after(20, 97, 100)).toBe(4);
+  expect(after(20, 97, 100, 2)).toBe(2);
   expect(after(900, 99, 100)).toBe(0);
   expect(after(900, 99, 100)).toBe(0);
   expect(after(1_000, 99, 100)).toBe(100);
@@ -71,4 +73,43 @@ test("leases still end, and operators can still change the members", () => {
   expect(isUpkeep({ type: "leaseRevoke", id: "1" })).toBe(true);
   expect(isUpkeep({ type: "memberRemove", id: "1" })).toBe(true);
   expect(isUpkeep(put("key"))).toBe(false);
+});
+
+describe("proposals", () => {
+  test("a leader refuses its own commands and those of others, except upkeep", async () => {
+    const rig = Object.assign(new Rig(), { isOverloaded: true });
+    const of = (number: number, command: string) => ({ origin: "other/1", number, command });
+    await expect(rig.proposals.propose("a")).rejects.toMatchObject({ fault: "tooManyRequests" });
+    expect(await rig.proposals.takeForwarded([of(1, "upkeep"), of(2, "b")])).toMatchObject({ type: "refused" });
+    void rig.proposals.propose("upkeep");
+    void rig.proposals.takeForwarded([of(1, "upkeep")]);
+    expect(rig.proposals.gather(true)).toEqual([own(1, "upkeep"), of(1, "upkeep")]);
+  });
+
+  test("a follower passes that refusal on to its clients, and sends the upkeep again, alone", async () => {
+    const [rig, leading] = [new Rig(), Object.assign(new Rig(), { isOverloaded: true })];
+    const refused = rig.proposals.propose("a");
+    void rig.proposals.propose("upkeep");
+    rig.proposals.gather(false);
+    for (const { commands, verdict } of rig.forwarded) verdict.resolve(await leading.proposals.takeForwarded(commands));
+    await expect(refused).rejects.toMatchObject({ fault: "tooManyRequests" });
+    void rig.proposals.propose("b");
+    rig.clock.advance(10);
+    rig.proposals.gather(false);
+    expect(rig.forwarded.slice(1).map(({ commands }) => commands)).toEqual([[own(2, "upkeep")], [own(3, "b")]]);
+  });
+
+  test("a forwarded lot counts with all its commands", () => {
+    const rig = new Rig();
+    void rig.proposals.takeForwarded([1, 2, 3].map((number) => ({ origin: "other/1", number, command: "a" })));
+    expect(rig.asked).toEqual([3]);
+  });
+
+  test("lots that a slow disk has kept waiting are refused when more come, and never handed over", async () => {
+    const { proposals, clock } = new Rig();
+    const lots = [1, 2, 3].map((number) => [{ origin: "other/1", number, command: "a" }]);
+    const [first] = lots.map((lot) => (clock.advance(400), proposals.takeForwarded(lot)));
+    expect(proposals.gather(true)).toEqual(lots.slice(1).flat());
+    expect(await first).toEqual({ type: "refused", reason: "overloaded" });
+  });
 });

@@ -12,7 +12,7 @@ import type { ClientCommand } from "../store/types.ts";
 export const OVERDUE_BYTES: number = 2 * 1024 * 1024;
 
 /** Commands are overdue after this share of the timeout, just before their clients send the next ones. */
-const OVERDUE_SHARE = 0.8;
+export const OVERDUE_SHARE = 0.8;
 
 /** After an overload, so many commands may wait as were applied in this share of the timeout. So those that are accepted end in time. */
 const WAITING_SHARE = 1 / 3;

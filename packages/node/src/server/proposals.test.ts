@@ -363,28 +363,3 @@ test("when the member stops, all pending commands get an error", async () => {
   await expect(result).rejects.toMatchObject({ fault: "stopped" });
   expect(await forwarded).toEqual({ type: "refused", reason: "stopped" });
 });
-
-describe("under overload", () => {
-  test("a leader refuses its own commands and those of others, except upkeep", async () => {
-    const rig = Object.assign(new Rig(), { isOverloaded: true });
-    const of = (number: number, command: string) => ({ origin: "other/1", number, command });
-    await expect(rig.proposals.propose("a")).rejects.toMatchObject({ fault: "tooManyRequests" });
-    expect(await rig.proposals.takeForwarded([of(1, "upkeep"), of(2, "b")])).toMatchObject({ type: "refused" });
-    void rig.proposals.propose("upkeep");
-    void rig.proposals.takeForwarded([of(1, "upkeep")]);
-    expect(rig.proposals.gather(true)).toEqual([own(1, "upkeep"), of(1, "upkeep")]);
-  });
-
-  test("a follower passes that refusal on to its clients, and sends the upkeep again, alone", async () => {
-    const [rig, leading] = [new Rig(), Object.assign(new Rig(), { isOverloaded: true })];
-    const refused = rig.proposals.propose("a");
-    void rig.proposals.propose("upkeep");
-    rig.proposals.gather(false);
-    for (const { commands, verdict } of rig.forwarded) verdict.resolve(await leading.proposals.takeForwarded(commands));
-    await expect(refused).rejects.toMatchObject({ fault: "tooManyRequests" });
-    void rig.proposals.propose("b");
-    rig.clock.advance(10);
-    rig.proposals.gather(false);
-    expect(rig.forwarded.slice(1).map(({ commands }) => commands)).toEqual([[own(2, "upkeep")], [own(3, "b")]]);
-  });
-});

@@ -13,6 +13,7 @@ import type { Clock } from "../shell/clock.ts";
 import type { Addressed } from "./command-origin.ts";
 import { MemberError } from "./backend.ts";
 import { Deadlines } from "./deadlines.ts";
+import { OVERDUE_SHARE } from "./overload.ts";
 import { TakenLots } from "./taken-lots.ts";
 import type { Forwarded, ForwardVerdict } from "./taken-lots.ts";
 
@@ -74,7 +75,7 @@ export class Proposals<C extends Plain, R> {
   readonly #pending = new InFlight<Pending<C, R>>();
   readonly #deadlines: Deadlines;
   #queue: Pending<C, R>[] = [];
-  #forwarded: Forwarded<C>[] = [];
+  #forwarded: (Forwarded<C> & { readonly arrivedAt: number })[] = [];
   readonly #taken: TakenLots<C>;
   #pendingBytes = 0;
   /** The size of the commands that have timed out in the queue, and are still there. */
@@ -136,12 +137,13 @@ export class Proposals<C extends Plain, R> {
         answer(this.#isStopped ? { type: "refused", reason: "stopped" } : { type: "applied" });
         return;
       }
-      const { admits, isUpkeep } = this.#options;
+      const { admits, isUpkeep, clock } = this.#options;
+      this.#refuseOverdue();
       if (!commands.every(({ command }) => isUpkeep(command)) && !admits(commands.length)) {
         answer({ type: "refused", reason: OVERLOADED });
         return;
       }
-      this.#forwarded.push({ commands, answer, forget });
+      this.#forwarded.push({ commands, answer, forget, arrivedAt: clock.now() });
       this.#options.wake();
     });
   }
@@ -212,6 +214,14 @@ export class Proposals<C extends Plain, R> {
     for (const lot of forwarded) this.#taken.add(lot);
     if (this.#queue.length > 0 || this.#forwarded.length > 0) this.#options.wake();
     return [...own.map(({ addressed }) => addressed), ...forwarded.flatMap(({ commands }) => commands)];
+  }
+
+  /** If the disk is slow, lots wait here and not in the log. Their senders give them up, and send more. */
+  #refuseOverdue(): void {
+    const { clock, timeoutMs } = this.#options;
+    const recent = this.#forwarded.findIndex(({ arrivedAt }) => clock.now() - arrivedAt < timeoutMs * OVERDUE_SHARE);
+    const overdue = this.#forwarded.splice(0, recent === -1 ? Infinity : recent);
+    for (const { answer } of overdue) answer({ type: "refused", reason: OVERLOADED });
   }
 
   /** Commands that timed out while they waited are not handed over any more. */

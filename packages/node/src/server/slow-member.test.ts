@@ -2,6 +2,7 @@
 
 import { describe, expect, onTestFinished, test } from "vitest";
 import { protocols } from "../protocols/index.ts";
+import { del } from "../store/testing/requests.ts";
 import { MemberError } from "./backend.ts";
 import { OVERDUE_BYTES } from "./overload.ts";
 import type { Replication } from "./replication-types.ts";
@@ -18,12 +19,12 @@ const UNAPPLIED_MAX = 1.5 * LOG + TIMED_OUT_AFTER + OVERDUE;
 
 for (const protocol of protocols.values()) {
   protocol((runnable) => {
-    async function started() {
+    /** By default, the higher limit after a change of the leader has ended. */
+    async function started(afterMs = 10_000) {
       const trio = new Trio(runnable, { logBytes: LOG * VALUE.length, requestTimeoutMs: 100 * TIMED_OUT_AFTER });
       onTestFinished(() => trio.stop());
       const [leader, follower, third] = await trio.led();
-      // The higher limit after a change of the leader ends.
-      await trio.pass(10_000);
+      await trio.pass(afterMs);
       const outcomes: string[] = [];
       const write = (at: Replication) =>
         at.propose({ ...put(`key ${outcomes.length}`), value: VALUE }).then(
@@ -66,7 +67,26 @@ for (const protocol of protocols.values()) {
         trio.slow = follower;
         expect(await load(leader)).toBeLessThanOrEqual(UNAPPLIED_MAX);
         expect([count("ok"), leader.view.term]).toEqual([PUTS, term]);
+        // Its own commands still go to the leader.
+        void follower.propose(del("none")).catch(() => undefined);
+        expect(follower.pending).toBe(1);
         await recover(leader);
+      });
+
+      test("a follower holds back less just after a change of the leader", async () => {
+        const { trio, leader, follower } = await started(0);
+        const heldAfter = async (puts: number) => {
+          for (let number = 0; number < puts; number++) {
+            void leader.propose({ ...put("key"), value: VALUE });
+            await trio.pass(100);
+          }
+          return trio.held;
+        };
+        trio.slow = follower;
+        // The first coordinator of paxos-rounds is known from the start.
+        const isChange = runnable.name !== "paxos-rounds";
+        expect((await heldAfter(2 * LOG)) === 0).toBe(isChange);
+        expect(await heldAfter(2 * LOG)).toBeGreaterThan(0);
       });
 
       test("a slow follower that the quorum needs sets the pace, and the leader stays", async () => {
@@ -105,8 +125,12 @@ for (const protocol of protocols.values()) {
         await trio.pass(500);
         trio.slow = null;
         trio.applyOne();
-        expect(await write("v")).toMatchObject({ fault: "tooManyRequests" });
+        const [refused, revoked] = [write("v"), leader.propose({ type: "leaseRevoke", id: "1" })];
         await trio.pass(2_000);
+        expect([await refused, await revoked]).toMatchObject([
+          { fault: "tooManyRequests" },
+          { error: "leaseNotFound" },
+        ]);
         const written = write("v");
         await trio.pass(100);
         expect(await written).toMatchObject({ ok: true });

@@ -8,6 +8,7 @@
 import { setImmediate, setTimeout } from "node:timers/promises";
 import { keyOf, leaseTtlOf, revisionOf } from "../../store/index.ts";
 import type { Bytes, Compare, KeyValue, LeaseId, PutOp, TxnOp } from "../../store/types.ts";
+import { MemberError } from "../../server/backend.ts";
 import { fail, MEMBER_FAULTS } from "../errors.ts";
 import { randomLeaseId } from "../lease-ids.ts";
 import { resultOf } from "../member.ts";
@@ -86,7 +87,7 @@ export class Contenders {
     // This member may be catching up or cut off, and the lease may have ended long ago.
     while (!isCertain && isWanted()) isCertain = await this.#catchUp();
     if (isWanted()) return this.#isThere(joined);
-    await member.propose(this.#leaving(joined), 0);
+    await this.#leave(joined);
     return fail(member.isStopping ? MEMBER_FAULTS.stopped : CANCELLED);
   }
 
@@ -115,6 +116,20 @@ export class Contenders {
       await setTimeout(this.#member.limits.electionMs / 10);
       return false;
     }
+  }
+
+  /** An overloaded leader is asked again: the key would block the line for as long as its lease lives. */
+  async #leave(joined: KeyValue): Promise<void> {
+    const member = this.#member;
+    do {
+      try {
+        await member.propose(this.#leaving(joined), 0);
+        return;
+      } catch (error) {
+        if (!(error instanceof MemberError) || error.fault !== "tooManyRequests") throw error;
+      }
+      await setTimeout(member.limits.electionMs / 2);
+    } while (!member.isStopping && this.#isThere(joined));
   }
 
   /**

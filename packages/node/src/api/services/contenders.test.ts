@@ -1,6 +1,7 @@
 /** The services Lock and Election, through the JSON gateway. The expected answers are those of etcd 3.4.23. */
 
 import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { MemberError } from "../../server/backend.ts";
 import { leaseOf } from "../../store/testing/leases.ts";
 import { del, put } from "../../store/testing/requests.ts";
 import { call, campaign, encoded, header, name, served, useContenders, waiting } from "../testing/contending.ts";
@@ -42,6 +43,18 @@ test("a client that waits no longer loses its place", async () => {
     status: 504,
   });
   await expect.poll(async () => call("kv/range", { key: encoded("job/c") })).not.toHaveProperty("kvs");
+});
+
+test("it does so although an overloaded leader refuses that at first", async () => {
+  await lock(10);
+  const [request, answered] = open(served.address, "/v3/lock/lock");
+  answered.catch(() => undefined);
+  request.end(JSON.stringify({ name, lease: 11 }));
+  await waiting(1);
+  const proposed = vi.spyOn(served.backend, "propose").mockRejectedValueOnce(new MemberError("tooManyRequests"));
+  request.destroy();
+  await expect.poll(async () => call("kv/range", { key: encoded("job/b") })).not.toHaveProperty("kvs");
+  expect(proposed).toHaveBeenCalledTimes(2);
 });
 
 describe("a call that is given up", () => {

@@ -35,6 +35,7 @@ class Trio<S extends Signature> {
   /** The line to this member is slow: its messages are kept in `delayed`, and don't arrive by themselves. */
   slow: NodeId | null = null;
   readonly delayed: Envelope<TotalOrderView<S>>[] = [];
+  readonly received: S["message"][] = [];
   readonly #runnable: Runnable<S>;
 
   constructor(runnable: Runnable<S>, initial: ((config: S["config"]) => S["durable"]) | null = null) {
@@ -53,6 +54,7 @@ class Trio<S extends Signature> {
           const message = runnable.readMessage(decode(encode(input.message)));
           if (message === null) throw new Error(`A message can't be read: ${JSON.stringify(input.message)}`);
           expect(message).toEqual(input.message);
+          this.received.push(message);
           return protocol.step(config, stateOf<S>(state), { ...input, message });
         },
       },
@@ -214,6 +216,24 @@ export function testRunnable<S extends Signature>(runnable: Runnable<S>): void {
         return [read !== null && runnable.hasEntries(read), JSON.stringify(message).includes('"entry"')].join();
       });
       expect(new Set(kinds)).toEqual(new Set(["false,false", "true,true"]));
+    });
+
+    test("finds the entries in the messages with which a member catches up after a start", () => {
+      const trio = new Trio(runnable);
+      const leader = trio.led();
+      trio.slow = members.find((id) => id !== leader) ?? null;
+      trio.broadcast("entry");
+      trio.slow = null;
+      trio.received.length = 0;
+      for (const id of members) trio.cluster.crash(id);
+      trio.cluster.settle();
+      trio.broadcast("entry");
+      trio.beat();
+      const carriers = trio.received.filter((message) => JSON.stringify(message).includes('"entry"'));
+      const others = carriers.filter((message) => !runnable.hasEntries(message));
+      expect(carriers.length).toBeGreaterThan(others.length);
+      // What a new leader gets in its election does not wait.
+      for (const message of others) expect(JSON.stringify(message)).toContain('"type":"promise"');
     });
 
     test("refuses messages of another form", () => {

@@ -16,6 +16,8 @@ export class Rig {
   leader: NodeId | null = leader;
   wakes = 0;
   isOverloaded = false;
+  /** The numbers of commands for which admission was asked. */
+  readonly asked: number[] = [];
   readonly forwarded: {
     readonly to: NodeId;
     readonly commands: readonly Addressed<string>[];
@@ -44,7 +46,7 @@ export class Rig {
         this.wakes += 1;
       },
       leader: () => this.leader,
-      admits: () => !this.isOverloaded,
+      admits: (count) => this.asked.push(count) > 0 && !this.isOverloaded,
       isUpkeep: (command) => command.startsWith("upkeep"),
       linearize: () => new Promise((resolve, reject) => this.reads.push({ resolve, reject })),
     });

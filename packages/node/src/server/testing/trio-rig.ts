@@ -18,6 +18,8 @@ export class Trio<S extends Signature> {
   slow: ReplicatedStore<S> | null = null;
   /** All messages and questions to and from it are lost. */
   cutOff: ReplicatedStore<S> | null = null;
+  /** The number of messages that members have held back. */
+  held = 0;
   /** For each member, the commands that were delivered to it and are not applied yet. */
   readonly #backlogs = voters.map(() => 0);
   readonly #clock = new FakeClock();
@@ -52,6 +54,7 @@ export class Trio<S extends Signature> {
         listener: {
           ...QUIET_LISTENER,
           onApplied: () => count(-1),
+          onMessageHeld: () => (this.held += 1),
           onDropped: (from) => this.#reached(self, from)?.reportLoss(self),
         },
       });
