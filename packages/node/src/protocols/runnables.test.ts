@@ -15,3 +15,14 @@ test("each protocol can be loaded by its name", async () => {
 test.each(protocolNames)("the name %s tells whether the members can change", (name) => {
   expect(hasFixedMembers(name)).toBe(!abilitiesOf(name).changesMembers);
 });
+
+test.each([
+  ["multi-paxos", { type: "chosenSlots", cluster: "c", ballot: 1, after: 0, entries: [{ type: "noop", ballot: 1 }] }],
+  ["paxos-rounds", { type: "decisions", round: 1, next: 2, latest: 2, entries: [] }],
+])("with %s, the answer to a member that lags has entries", (name, answer) => {
+  const hasEntries = protocols.get(name)?.((runnable) => {
+    const message = runnable.readMessage(answer);
+    return message !== null && runnable.hasEntries(message);
+  });
+  expect(hasEntries).toBe(true);
+});

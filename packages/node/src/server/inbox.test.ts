@@ -17,6 +17,7 @@ const page = pages.find((chunk) => chunk instanceof Uint8Array && chunk.length >
 function receiving() {
   const writes: { readonly count: number; readonly end: () => void; readonly fail: (error: Error) => void }[] = [];
   const seen = { delivered: [] as number[], dropped: 0, failures: [] as unknown[] };
+  const clock = new FakeClock();
   const inbox = new Inbox<Raft>({
     runnable: raftRunnable,
     state: () => ({
@@ -27,7 +28,7 @@ function receiving() {
     logBytes: 3 * VALUE_BYTES,
     storeChunks: (chunks) => new Promise((end, fail) => writes.push({ count: chunks.length, end, fail })),
     electionMs: 1_000,
-    clock: new FakeClock(),
+    clock,
     deliver: (_, message) => seen.delivered.push(message.type === "installSnapshot" ? message.chunk : -1),
     onHeld: nothing,
     onDropped: () => (seen.dropped += 1),
@@ -52,7 +53,7 @@ function receiving() {
     writes[at]?.end();
     await turn();
   };
-  return { writes, seen, receive, endWrite };
+  return { clock, inbox, writes, seen, receive, endWrite };
 }
 
 test("a received page has about the size of its entries", () => {
@@ -75,6 +76,14 @@ test("a snapshot arrives no faster than the disk takes it, and what has no room 
   for (let at = 0; at < writes.length; at++) await endWrite(at);
   expect(seen).toMatchObject({ delivered: [0, 1, 2, 3, 4, 5, 6], dropped: 1 });
   expect(writes.reduce((sum, { count }) => sum + count, 0)).toBe(7);
+});
+
+test("the chunks of a sender that has fallen silent are dropped", () => {
+  const { clock, inbox, seen, receive } = receiving();
+  receive(5);
+  clock.advance(500);
+  inbox.release();
+  expect(seen.dropped).toBe(1);
 });
 
 test("a failed write ends the member", async () => {

@@ -44,6 +44,12 @@ test("recent commands don't count, however old the one before them is", () => {
   expect(after(20, 0, 4)).toBe(0);
 });
 
+test("entries that were done stay so, although the index of the last applied command is lower", () => {
+  const after = watched(4);
+  after(20, 4, 4);
+  expect(after(2_000, 0, 4)).toBe(100);
+});
+
 test("entries that have replaced old ones are new", () => {
   const after = watched(4);
   after(700, 0, 4);

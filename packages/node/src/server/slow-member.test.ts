@@ -2,11 +2,10 @@
 
 import { describe, expect, onTestFinished, test } from "vitest";
 import { protocols } from "../protocols/index.ts";
-import { del } from "../store/testing/requests.ts";
 import { MemberError } from "./backend.ts";
 import { OVERDUE_BYTES } from "./overload.ts";
 import type { Replication } from "./replication-types.ts";
-import { put } from "./testing/replication-rig.ts";
+import { put, turn } from "./testing/replication-rig.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
 const VALUE = "v".repeat(100_000);
@@ -67,9 +66,6 @@ for (const protocol of protocols.values()) {
         trio.slow = follower;
         expect(await load(leader)).toBeLessThanOrEqual(UNAPPLIED_MAX);
         expect([count("ok"), leader.view.term]).toEqual([PUTS, term]);
-        // Its own commands still go to the leader.
-        void follower.propose(del("none")).catch(() => undefined);
-        expect(follower.pending).toBe(1);
         await recover(leader);
       });
 
@@ -87,6 +83,24 @@ for (const protocol of protocols.values()) {
         const isChange = runnable.name !== "paxos-rounds";
         expect((await heldAfter(2 * LOG)) === 0).toBe(isChange);
         expect(await heldAfter(2 * LOG)).toBeGreaterThan(0);
+      });
+
+      test("a follower with overdue commands forwards its own, and takes held entries as soon as it can", async () => {
+        const { trio, leader, follower } = await started(0);
+        trio.slow = follower;
+        for (let number = 0; number < 4 * LOG; number++) {
+          void leader.propose({ ...put("key"), value: VALUE });
+          await trio.pass(100);
+        }
+        await trio.pass(3_000);
+        void follower.propose(put("key")).catch(() => undefined);
+        if (runnable.acceptsAnywhere !== true) expect(follower.pending).toBe(1);
+        await trio.pass(100);
+        const { lastIndex } = follower.view;
+        trio.slow = null;
+        trio.applyOne();
+        await turn();
+        expect(follower.view.lastIndex).toBeGreaterThan(lastIndex);
       });
 
       test("a slow follower that the quorum needs sets the pace, and the leader stays", async () => {
