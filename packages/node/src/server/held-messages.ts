@@ -44,8 +44,8 @@ type Line<Message> = {
 const PACE = 3 / 4;
 
 /**
- * One command or write can take seconds, and some protocols have their heartbeats among the entries. So a message is delivered after this share
- * of an election timeout in any case, unless the backlog has grown by `ADDED_SHARE` of the limit.
+ * One command or write can take seconds, and some protocols have their heartbeats among the entries. So a message is delivered
+ * after this share of an election timeout in any case, unless the backlog has grown by `ADDED_SHARE` of the limit.
  */
 const QUIET_SHARE = 1 / 4;
 const ADDED_SHARE = 1 / 2;
