@@ -115,6 +115,7 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
     return {
       done,
       last: done + contents.length,
+      ofOthers: volatile.undelivered.reduce((sum, of) => sum + (of.from === self ? 0 : of.contents.length), 0),
       between: (after, through) => contents.slice(after - done, through - done),
     };
   },

@@ -47,6 +47,9 @@ export type Waiting = {
   readonly between: (after: number, through: number) => readonly Plain[];
 };
 
+/** What a member has accepted and is not in its log yet, and the number of such values that it has from the others. */
+export type Unlogged = Waiting & { readonly ofOthers: number };
+
 /**
  * Why the protocol does not carry out a request of an operator, or of the member itself.
  *
@@ -96,8 +99,8 @@ export type Runnable<S extends Signature> = {
   readonly keepsAcknowledged?: true;
   /** The commands in the log, committed or not. */
   logged(durable: S["durable"]): readonly Plain[];
-  /** What this member has accepted, and what is not in its log yet. Missing if accepted commands enter the log at once. */
-  unlogged?(config: S["config"], state: State<S>): Waiting;
+  /** Missing if accepted commands enter the log at once. */
+  unlogged?(config: S["config"], state: State<S>): Unlogged;
   /** The snapshot that replaces the beginning of the log. Null if there is none. */
   snapshot(durable: S["durable"]): Checkpoint | null;
   /**

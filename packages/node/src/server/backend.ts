@@ -12,7 +12,7 @@ import type { StoreState } from "../store/state.ts";
  * - notLeader: only the leader can do this, and this member does not lead
  * - badTransferee: leadership can't be transferred to that member
  * - transfereeAway: the same, but only until that member is connected to the leader again
- * - tooManyRequests: too many requests are in progress already, or the leader could not finish this one in time
+ * - tooManyRequests: too many requests are in progress already, or the leader is overloaded; the command was not begun
  * - tooLarge: the command does not fit into a message between members
  * - tooMuchData: the command reads more data than members have memory for
  * - tooMuchWork: the command reads the same data so often that it would hold up all others

@@ -20,6 +20,7 @@ function farBehind() {
     bytesMax: LIMIT,
     electionMs: 1_000,
     clock,
+    leader: () => leader,
     deliver: (_, message) => (seen.delivered += message[0]),
     onHeld: () => (seen.held += 1),
     onDropped: (from) => seen.dropped.push(from),
@@ -111,13 +112,22 @@ test("held messages come in portions, and their sender hears of a gap after the 
   expect(seen).toMatchObject({ delivered: "0123456789", dropped: [leader] });
 });
 
-test("the messages of a sender that has fallen silent are dropped, since they would put off the election", () => {
+test("the messages of a leader that has fallen silent are dropped, since they would put off the election", () => {
   const { clock, backlog, seen, held, send } = farBehind();
   send("123");
   clock.advance(500);
   backlog.waitingBytes = 0;
   held.release();
   expect(seen).toMatchObject({ delivered: "1", dropped: [leader] });
+});
+
+test("those of another member are kept: a backup that sends a snapshot is silent until it gets an answer", () => {
+  const { clock, backlog, seen, held, send } = farBehind();
+  send("123", other);
+  clock.advance(5_000);
+  backlog.waitingBytes = 0;
+  held.release();
+  expect(seen).toMatchObject({ delivered: "123", dropped: [] });
 });
 
 test("for ten election timeouts after a change of the leader, the limit is three times as high", () => {

@@ -23,6 +23,7 @@ export type HeldMessagesOptions<Message> = {
   readonly bytesMax: number;
   readonly electionMs: number;
   readonly clock: Pick<Clock, "now">;
+  readonly leader: () => NodeId | null;
   readonly deliver: (from: NodeId, message: Message) => void;
   /** Called for each message that brings work and can't pass at once. */
   readonly onHeld: () => void;
@@ -50,7 +51,10 @@ const PACE = 3 / 4;
 const QUIET_SHARE = 1 / 4;
 const ADDED_SHARE = 1 / 2;
 
-/** A sender that is silent for this share of an election timeout may be down. Its late messages would put off the election. */
+/**
+ * A leader that is silent for this share of an election timeout may be down. Its late messages would put off the election. Other senders
+ * have no heartbeats, and may be waiting for an answer.
+ */
 const SILENT_SHARE = 1 / 2;
 
 /**
@@ -102,11 +106,11 @@ export class HeldMessages<Message> {
 
   /** Delivers the held messages whose time has come. Call it in each turn. */
   release(): void {
-    const { backlog, clock, electionMs, onDropped } = this.#options;
+    const { backlog, clock, electionMs, leader, onDropped } = this.#options;
     if (!this.#isFarBehind) [this.#doneBefore, this.#taken] = [backlog.doneBytes, 0];
     for (const [from, line] of this.#lines) {
       const now = clock.now();
-      const isSilent = now - line.heardAt >= electionMs * SILENT_SHARE;
+      const isSilent = now - line.heardAt >= electionMs * SILENT_SHARE && from === leader();
       if (!isSilent) this.#releaseOf(from, line, now);
       if (!isSilent && !line.held.isEmpty) continue;
       this.#lines.delete(from);

@@ -29,6 +29,7 @@ function receiving() {
     storeChunks: (chunks) => new Promise((end, fail) => writes.push({ count: chunks.length, end, fail })),
     electionMs: 1_000,
     clock,
+    leader: () => nodeId("leader"),
     deliver: (_, message) => seen.delivered.push(message.type === "installSnapshot" ? message.chunk : -1),
     onHeld: nothing,
     onDropped: () => (seen.dropped += 1),
@@ -78,7 +79,7 @@ test("a snapshot arrives no faster than the disk takes it, and what has no room 
   expect(writes.reduce((sum, { count }) => sum + count, 0)).toBe(7);
 });
 
-test("the chunks of a sender that has fallen silent are dropped", () => {
+test("the chunks of a leader that has fallen silent are dropped", () => {
   const { clock, inbox, seen, receive } = receiving();
   receive(5);
   clock.advance(500);

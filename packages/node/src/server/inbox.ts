@@ -20,7 +20,7 @@ export type InboxOptions<S extends Signature> = {
   readonly logBytes: number;
   readonly storeChunks: (chunks: readonly Plain[]) => Promise<void>;
   readonly onFailure: (error: unknown) => void;
-} & Pick<HeldMessagesOptions<S["message"]>, "electionMs" | "clock" | "deliver" | "onHeld" | "onDropped">;
+} & Pick<HeldMessagesOptions<S["message"]>, "electionMs" | "clock" | "leader" | "deliver" | "onHeld" | "onDropped">;
 
 /** Enough to keep a disk busy. The write that ends a snapshot has to wait for these. */
 const CHUNK_BYTES_MAX = 32 * 1024 * 1024;

@@ -60,7 +60,7 @@ test("entries that have replaced old ones are new", () => {
 test("afterwards so many commands may wait as were applied of late, until none was refused for a timeout", () => {
   const after = watched(100);
   expect(after(2_000, 0, 100)).toBe(0);
-  expect(after(500, 90, 100)).toBe(0);
+  expect(after(900, 90, 100)).toBe(0);
   expect(after(20, 97, 100)).toBe(4);
   expect(after(20, 97, 100, 2)).toBe(2);
   expect(after(900, 99, 100)).toBe(0);
@@ -79,6 +79,9 @@ test("leases still end, and operators can still change the members", () => {
   expect(isUpkeep({ type: "leaseRevoke", id: "1" })).toBe(true);
   expect(isUpkeep({ type: "memberRemove", id: "1" })).toBe(true);
   expect(isUpkeep(put("key"))).toBe(false);
+  const session = { type: "sessionRequest", client: "1", sequence: 1, acknowledged: 0 } as const;
+  expect(isUpkeep({ ...session, command: { type: "leaseRevoke", id: "1" } })).toBe(true);
+  expect(isUpkeep({ ...session, command: put("key") })).toBe(false);
 });
 
 describe("proposals", () => {

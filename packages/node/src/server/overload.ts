@@ -5,7 +5,7 @@
 
 import { sizeOf } from "@quorate/core";
 import type { Signature, State } from "@quorate/core";
-import type { Runnable, Waiting } from "../protocols/index.ts";
+import type { Runnable, Unlogged, Waiting } from "../protocols/index.ts";
 import type { ClientCommand } from "../store/types.ts";
 
 /** With fewer overdue bytes new commands wait as usual, such as those after one long command. */
@@ -13,9 +13,6 @@ export const OVERDUE_BYTES: number = 2 * 1024 * 1024;
 
 /** Commands are overdue after this share of the timeout, just before their clients send the next ones. */
 export const OVERDUE_SHARE = 0.8;
-
-/** After an overload, so many commands may wait as were applied in this share of the timeout. So those that are accepted end in time. */
-const WAITING_SHARE = 1 / 3;
 
 /** How often the commands are looked at during one timeout. */
 const LOOKS = 64;
@@ -66,15 +63,16 @@ export class Overload<S extends Signature> {
     const bytes =
       sizeThrough(logged, this.#logged.before(overdueMs, now, logged.last)) +
       sizeThrough(unlogged, this.#unlogged.before(overdueMs, now, unlogged.last));
-    const pace = logged.done - this.#applied.before(timeoutMs * WAITING_SHARE, now, logged.done);
-    const waiting = logged.last - logged.done + unlogged.last - unlogged.done;
+    // So many commands can wait without becoming overdue. With fewer, a load that did no harm before would be refused for good.
+    const waitingMax = logged.done - this.#applied.before(overdueMs, now, logged.done);
+    const waiting = logged.last - logged.done + unlogged.last - unlogged.done + unlogged.ofOthers;
     if (waiting <= 0) this.#noticedAt = -Infinity;
     if (bytes >= OVERDUE_BYTES) [this.#noticedAt, this.#room] = [now, 0];
-    else this.#room = now - this.#noticedAt < timeoutMs ? pace - waiting : Infinity;
+    else this.#room = now - this.#noticedAt < timeoutMs ? waitingMax - waiting : Infinity;
   }
 }
 
-const NOTHING: Waiting = { done: 0, last: 0, between: () => [] };
+const NOTHING: Unlogged = { done: 0, last: 0, ofOthers: 0, between: () => [] };
 
 /** The size of the waiting values up to a number. The count ends soon after `OVERDUE_BYTES`. */
 function sizeThrough({ done, between }: Waiting, through: number): number {
@@ -101,14 +99,15 @@ class Past {
 }
 
 /** Whether a command keeps the cluster in order. These are small, and an overloaded member still accepts them. */
-export function isUpkeep({ type }: ClientCommand): boolean {
-  switch (type) {
+export function isUpkeep(command: ClientCommand): boolean {
+  switch (command.type) {
+    case "sessionRequest":
+      return isUpkeep(command.command);
     case "put":
     case "deleteRange":
     case "txn":
     case "leaseGrant":
     case "sessionOpen":
-    case "sessionRequest":
       return false;
     case "compact":
     case "lessor":

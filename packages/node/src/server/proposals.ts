@@ -251,8 +251,8 @@ export class Proposals<C extends Plain, R> {
     while (this.#queue.length > 0 && hasRoom()) {
       const handed = { leaders: this.#leaders };
       // An overloaded leader refuses a mixed lot. Its upkeep is then the first in the queue, and is sent alone.
-      const upkeep = this.#queue.findIndex(({ addressed }) => !this.#options.isUpkeep(addressed.command));
-      const lot = this.#takeOwnLot(handed, upkeep > 0 ? upkeep : Infinity);
+      const firstOther = this.#queue.findIndex(({ addressed }) => !this.#options.isUpkeep(addressed.command));
+      const lot = this.#takeOwnLot(handed, firstOther > 0 ? firstOther : Infinity);
       const bytes = lot.reduce((sum, pending) => sum + pending.bytes, 0);
       unanswered.bytes += bytes;
       void this.#forwardTo(leader, lot, handed).then(() => {

@@ -179,6 +179,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       storeChunks: (chunks) => storage.storeChunks(chunks),
       electionMs,
       clock,
+      leader: () => this.#view.leader,
       deliver: (from, message) => this.#shell.receive(from, message),
       onHeld: () => listener.onMessageHeld(),
       onDropped: (from) => listener.onDropped(from),

@@ -123,6 +123,29 @@ for (const protocol of protocols.values()) {
         await recover(follower);
       });
 
+      test("after a stall, a load that did no harm before is accepted again", async () => {
+        const { trio, leader } = await started(0);
+        trio.slow = leader;
+        let [free, failed] = [20, 0];
+        // Each command waits for two thirds of the timeout.
+        const failures = async (ms: number, isStalled = false) => {
+          failed = 0;
+          for (let left = ms; left > 0; left -= 100) {
+            for (; free > 0; free--) {
+              const written = leader.propose({ ...put("key"), value: VALUE.repeat(2) });
+              void written.catch(() => (failed += 1)).then(() => (free += 1));
+            }
+            if (!isStalled) trio.applyOne();
+            await trio.pass(100);
+          }
+          return failed;
+        };
+        expect(await failures(4_000)).toBe(0);
+        // More than the timeouts of all clients.
+        expect((await failures(2_000, true)) + (await failures(10_000))).toBeGreaterThan(100);
+        expect(await failures(3_000)).toBe(0);
+      });
+
       test("an overload ends although the log ends with entries of the protocol itself", async () => {
         const { trio, leader, follower, third } = await started();
         const write = (value: string) => leader.propose({ ...put("key"), value }).catch((error: unknown) => error);
