@@ -79,7 +79,7 @@ export type Runnable<S extends Signature> = {
   isInOrder(message: S["message"]): boolean;
   /** Whether a message brings entries for the log. Such messages wait while this member is far behind with applying. */
   hasEntries(message: S["message"]): boolean;
-  /** Whether the protocol would drop a message now, but can use it soon. Without this function, no message waits. */
+  /** Whether the protocol would drop a message now, but can use it soon. Without this function, none is early. */
   isEarly?(message: S["message"], state: State<S>): boolean;
   /**
    * Whether two messages are answers with the same content, so that one of them is enough. Without this function, every answer is

@@ -1,6 +1,7 @@
-import { log } from "@quorate/core";
+import { log, nodeId } from "@quorate/core";
 import type { Raft, State } from "@quorate/core";
 import { describe, expect, test } from "vitest";
+import { paxosRoundsRunnable } from "../protocols/paxos-rounds.ts";
 import { raftRunnable } from "../protocols/raft.ts";
 import { isUpkeep, Overload, OVERDUE_BYTES } from "./overload.ts";
 import { own, Rig } from "./testing/proposals-rig.ts";
@@ -72,6 +73,24 @@ test("an overload ends at once when nothing waits, so that clients who have back
   const after = watched(4);
   expect(after(2_000, 0, 4)).toBe(0);
   expect(after(20, 4, 4)).toBe(100);
+});
+
+test("with paxos-rounds, the undelivered commands of other members take room too", () => {
+  const config = paxosRoundsRunnable.config(setup);
+  const { durable, volatile } = paxosRoundsRunnable.protocol.start(
+    config,
+    paxosRoundsRunnable.protocol.initial(config),
+  ).state;
+  const waiting = (from: string, count: number, command: string) => {
+    return { from: nodeId(from), life: 1, first: 1, contents: Array(count).fill({ type: "command", command }) };
+  };
+  const overload = new Overload(paxosRoundsRunnable, config, TIMEOUT_MS);
+  const look = (now: number, done: number, ...undelivered: ReturnType<typeof waiting>[]) =>
+    overload.look(now, { durable, volatile: { ...volatile, undelivered } }, done, done);
+  for (const now of [0, 800]) look(now, 0, waiting(setup.self, 1, "v".repeat(OVERDUE_BYTES)));
+  expect(overload.admits(1)).toBe(false);
+  look(900, 10, waiting(setup.self, 2, "v"), waiting("other", 5, "v"));
+  expect(Array.from({ length: 10 }).filter(() => overload.admits(1))).toHaveLength(10 - 2 - 5);
 });
 
 test("leases still end, and operators can still change the members", () => {

@@ -177,7 +177,7 @@ for (const protocol of protocols.values()) {
         const { trio, leader, load, count, recover } = await started();
         trio.slow = leader;
         expect(await load(leader)).toBeLessThanOrEqual(UNAPPLIED_MAX);
-        expect(count("tooManyRequests")).toBeGreaterThan(PUTS / 10);
+        expect(count("tooManyRequests")).toBeGreaterThan(PUTS / 3);
         await recover(leader);
       });
     });

@@ -46,7 +46,10 @@ export class Rig {
         this.wakes += 1;
       },
       leader: () => this.leader,
-      admits: (count) => this.asked.push(count) > 0 && !this.isOverloaded,
+      admits: (count) => {
+        this.asked.push(count);
+        return !this.isOverloaded;
+      },
       isUpkeep: (command) => command.startsWith("upkeep"),
       linearize: () => new Promise((resolve, reject) => this.reads.push({ resolve, reject })),
     });
