@@ -1,7 +1,7 @@
 /** Runs over members with bugs, to see whether the checks find them. */
 
 import type { Judge } from "./judges.ts";
-import { loadFor } from "./plants.ts";
+import { loadFor, memoryFor } from "./plants.ts";
 import type { Plant } from "./plants.ts";
 import { run } from "./run.ts";
 import type { RunOptions } from "./run.ts";
@@ -29,6 +29,7 @@ export async function seekBugs(plants: readonly Plant[], options: RunOptions): P
       seconds: SECONDS,
       isWhole: true,
       load: loadFor(plants),
+      memory: memoryFor(plants, options.memory),
       faults: faultsFor(left),
       script: left.flatMap(({ faults }) => faults),
       plants: left,

@@ -71,8 +71,9 @@ export type Numbered = { readonly session: string; readonly sequence: number };
 
 export type Condition = { readonly key: string; readonly value: string | null };
 export type Request =
-  | { readonly type: "put"; readonly key: string; readonly value: string }
+  | { readonly type: "put"; readonly key: string; readonly value: string; readonly lease?: string }
   | { readonly type: "get"; readonly key: string }
+  | { readonly type: "delete"; readonly keys: Keys }
   /** A transaction within the transaction. */
   | { readonly type: "all"; readonly requests: readonly Request[] };
 
@@ -98,8 +99,18 @@ export class EtcdClient {
 
   /** Reads keys in their order: the latest versions, or those at an earlier revision. */
   async range(keys: Keys, revision = 0, isSerializable = false): Promise<readonly Version[]> {
+    return (await this.list(keys, revision, isSerializable)).found;
+  }
+
+  /** As `range`, with the latest revision of the store that was read. */
+  async list(
+    keys: Keys,
+    revision: number,
+    isSerializable = false,
+  ): Promise<{ readonly found: readonly Version[]; readonly latest: number }> {
     const request = { ...rangeOf(keys), revision: `${revision}`, serializable: isSerializable };
-    return rangeResponse.parse(await this.#call("KV", "Range", request)).kvs;
+    const { kvs, header: of } = rangeResponse.parse(await this.#call("KV", "Range", request));
+    return { found: kvs, latest: of.revision };
   }
 
   async put(key: string, value: string, lease = "0"): Promise<number> {
@@ -146,6 +157,10 @@ export class EtcdClient {
 
   async grant(ttl: number): Promise<string> {
     return leaseResponse.parse(await this.#call("Lease", "LeaseGrant", { TTL: `${ttl}`, ID: "0" })).ID;
+  }
+
+  async revoke(id: string): Promise<void> {
+    await this.#call("Lease", "LeaseRevoke", { ID: id });
   }
 
   /** Renews the lease. Resolves with its new time to live in seconds, or 0 if it has ended. */
@@ -269,7 +284,11 @@ function rangeOf({ type, name }: Keys): { readonly key: Buffer; readonly range_e
 function requestOf(request: Request): object {
   switch (request.type) {
     case "put":
-      return { request_put: { key: Buffer.from(request.key), value: encodeValue(request.value) } };
+      return {
+        request_put: { key: Buffer.from(request.key), value: encodeValue(request.value), lease: request.lease ?? "0" },
+      };
+    case "delete":
+      return { request_delete_range: rangeOf(request.keys) };
     case "get":
       return { request_range: { key: Buffer.from(request.key) } };
     case "all":

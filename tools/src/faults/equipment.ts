@@ -3,12 +3,15 @@
 import { Clocks, findLibfaketime } from "./clocks.ts";
 import { Disks } from "./power/disks.ts";
 import type { FaultName } from "./schedule.ts";
+import { DiskDelays } from "./slow-disk/delays.ts";
 
 export type Equipment = {
   /** Null if members use the machine's clock. */
   readonly clocks: Clocks | null;
   /** Null if it is not observed what members flush. */
   readonly disks: Disks | null;
+  /** Null if disks are never made slow. */
+  readonly delays: DiskDelays | null;
   /** The environment of the member that has its data in `data`. */
   readonly environmentOf: (name: string, data: string) => Readonly<Record<string, string>>;
 };
@@ -17,11 +20,13 @@ export type Equipment = {
 export function equipmentFor(faults: readonly FaultName[], directory: string): Equipment {
   const clocks = faults.includes("clock") ? clocksIn(directory) : null;
   const disks = faults.includes("power") ? new Disks(directory) : null;
+  const delays = faults.includes("slowDisk") ? new DiskDelays(directory) : null;
   return {
     clocks,
     disks,
+    delays,
     environmentOf(name, data) {
-      const parts = [clocks?.environmentOf(name) ?? {}, disks?.environmentOf(name, data) ?? {}];
+      const parts = [clocks, delays, disks].map((part) => part?.environmentOf(name, data) ?? {});
       const libraries = parts.flatMap(({ LD_PRELOAD: library }) => library ?? []);
       return { ...Object.assign({}, ...parts), ...(libraries.length > 0 ? { LD_PRELOAD: libraries.join(":") } : {}) };
     },

@@ -6,6 +6,7 @@ import { fillDisk } from "./full-disk.ts";
 import { narrowLine } from "./narrow.ts";
 import { losePower } from "./power/lose-power.ts";
 import type { Fault } from "./schedule.ts";
+import { slowDisks } from "./slow-disk/slow-disks.ts";
 import { apiId, killAll, leaderOf, memberOf, wait } from "./stage.ts";
 import type { Stage } from "./stage.ts";
 
@@ -44,6 +45,8 @@ export async function inflict(stage: Stage, fault: Fault): Promise<void> {
       return await losePower(stage, fault);
     case "narrow":
       return await narrowLine(stage, fault);
+    case "slowDisk":
+      return await slowDisks(stage, fault);
   }
 }
 

@@ -10,6 +10,7 @@ export type Judge =
   | "atomicity"
   | "largeValue"
   | "history"
+  | "content"
   | "catchUp"
   | "watchProgress"
   | "lease"

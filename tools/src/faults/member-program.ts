@@ -6,8 +6,8 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import type { Plugin } from "esbuild";
 import { z } from "zod";
-import { editOf } from "./plants.ts";
-import type { Plant } from "./plants.ts";
+import { editOf } from "./edit.ts";
+import type { Edit } from "./edit.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 const NODE = join(ROOT, "packages/node");
@@ -15,11 +15,11 @@ const NODE = join(ROOT, "packages/node");
 const manifest = z.object({ dependencies: z.record(z.string(), z.string()) });
 
 /**
- * Writes the program to `directory`, with these bugs, and returns its path. The source itself does not change.
+ * Writes the program to `directory`, with these edits, and returns its path. The source itself does not change.
  *
- * @throws Error (by rejection) if the edit of a bug does not apply
+ * @throws Error (by rejection) if an edit does not apply
  */
-export async function buildMember(directory: string, plants: readonly Plant[]): Promise<string> {
+export async function buildMember(directory: string, edits: readonly Edit[]): Promise<string> {
   const folder = join(directory, "member");
   mkdirSync(folder);
   // The program finds these relative to itself, as the node's source does.
@@ -36,18 +36,18 @@ export async function buildMember(directory: string, plants: readonly Plant[]): 
     format: "esm",
     target: "node20",
     external: Object.keys(dependencies).filter((name) => !name.startsWith("@quorate/")),
-    plugins: [withBugs(plants)],
+    plugins: [withEdits(edits)],
     logLevel: "silent",
   });
   return program;
 }
 
-function withBugs(plants: readonly Plant[]): Plugin {
+function withEdits(all: readonly Edit[]): Plugin {
   return {
-    name: "bugs",
+    name: "edits",
     setup(bundler) {
       bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        const edits = plants.filter(({ file }) => join(NODE, "src", file) === path);
+        const edits = all.filter(({ file }) => join(NODE, "src", file) === path);
         return edits.length === 0
           ? undefined
           : { contents: edits.reduce(editOf, readFileSync(path, "utf8")), loader: "ts" };

@@ -20,6 +20,7 @@ test("the defaults are a minute or more, with all faults on three members, and t
       clients: 8,
       keys: 6,
       snapshotCount: 500,
+      memory: "usual",
       faults: FAULT_NAMES,
       script: [],
       plants: [],
@@ -35,6 +36,16 @@ test("options are read", () => {
   });
   expect(readWords(["--all-bugs"], NOW, {})).toMatchObject({ type: "allBugs", options: { seed: NOW } });
   expect(readWords(["--help", "--size", "x"], NOW, {})).toEqual({ type: "help" });
+});
+
+test("members have little memory if it is asked for, or if a bug needs it", () => {
+  expect(readWords(["--memory", "little"], NOW, {})).toMatchObject({ options: { memory: "little" } });
+  expect(readWords(["--inject-bug", "noSync,skippedKeys"], NOW, {})).toMatchObject({ options: { memory: "little" } });
+  expect(readWords(["--inject-bug", "noSync"], NOW, {})).toMatchObject({ options: { memory: "usual" } });
+  expect(readWords(["--memory", "128"], NOW, {})).toEqual({
+    type: "wrong",
+    message: "--memory is 128, and has to be usual or little.",
+  });
 });
 
 test("faults that a protocol does not allow are left out with a warning, or rejected if they were named", () => {
@@ -81,7 +92,7 @@ test.each<[readonly string[], RegExp]>([
   [["--seed=-1"], /^--seed is -1, and has to be a whole number from 0 to 2147483647\.$/],
   [["--seed", "2147483648"], /^--seed is 2147483648/],
   [["--seed", "1.5"], /^--seed is 1\.5/],
-  [["--faults", "kill,fire"], /^There is no fault fire; there is kill, .*narrow\.$/],
+  [["--faults", "kill,fire"], /^There is no fault fire; there is kill, .*slowDisk\.$/],
   [["--load", "readers"], /^There is no kind of clients readers; there is registers, /],
   [["--protocol", "paxos"], /^There is no protocol paxos; there is raft, /],
   [["--all-bugs", "--faults", "kill"], /^--all-bugs can't be combined with --faults: each bug has its own\.$/],

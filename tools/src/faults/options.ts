@@ -3,13 +3,15 @@
 import { parseArgs } from "node:util";
 import { errorText } from "@quorate/core/words";
 import { abilitiesOf, protocolNames } from "@quorate/node";
+import { libraryComplaint } from "./c-library.ts";
 import { CLIENTS, CLIENT_NAMES } from "./clients/index.ts";
 import type { ClientName } from "./clients/index.ts";
 import { findLibfaketime } from "./clocks.ts";
 import { smallDiskComplaint } from "./full-disk.ts";
-import { loadFor, PLANTS, PLANT_NAMES } from "./plants.ts";
+import { MEMORIES } from "./little-memory.ts";
+import type { Memory } from "./little-memory.ts";
+import { loadFor, memoryFor, PLANTS, PLANT_NAMES } from "./plants.ts";
 import type { Plant } from "./plants.ts";
-import { powerComplaint } from "./power/disks.ts";
 import type { RunOptions } from "./run.ts";
 import { FAULT_NAMES } from "./schedule.ts";
 import type { Fault, FaultName } from "./schedule.ts";
@@ -37,6 +39,7 @@ export const USAGE: string = `Usage: npm run faults -- [options]
   --size N             members, 3 to 9 (3)
   --protocol NAME      what the members run: ${protocolNames.join(", ")} (${protocolNames[0] ?? ""})
   --snapshots N        commands between two snapshots (500)
+  --memory AMOUNT      usual, or little: limits so low that the members' data don't fit (usual, unless a bug needs little)
 
   --load a,b,...       kinds of clients (all, or with --inject-bug those that reveal it):
 ${CLIENT_NAMES.map((name) => `                         ${name.padEnd(20)}${CLIENTS[name].about}`).join("\n")}
@@ -90,6 +93,7 @@ export function readWords(args: readonly string[], now: number, complaints: Comp
         keys: number("keys"),
         load: loadOf(values["load"], plants),
         snapshotCount: number("snapshots"),
+        memory: memoryOf(values["memory"], plants),
         faults,
         script,
         plants,
@@ -102,7 +106,7 @@ export function readWords(args: readonly string[], now: number, complaints: Comp
 }
 
 function valuesOf(args: readonly string[]): Values {
-  const names = [...Object.keys(LIMITS), "faults", "inject-bug", "plant", "load", "protocol"];
+  const names = [...Object.keys(LIMITS), "faults", "inject-bug", "plant", "load", "protocol", "memory"];
   const options = Object.fromEntries(names.map((name) => [name, { type: "string" as const }]));
   const flags = { "all-bugs": { type: "boolean" }, help: { type: "boolean", short: "h" } } as const;
   try {
@@ -124,6 +128,13 @@ function protocolOf(text: string | boolean | undefined): string {
   throw new WordsError(
     `There is no protocol ${text === "" ? "without a name" : text}; there is ${protocolNames.join(", ")}.`,
   );
+}
+
+function memoryOf(text: string | boolean | undefined, plants: readonly Plant[]): Memory {
+  if (typeof text !== "string") return memoryFor(plants, "usual");
+  const memory = MEMORIES.find((name) => name === text);
+  if (memory !== undefined) return memory;
+  throw new WordsError(`--memory is ${text === "" ? "empty" : text}, and has to be ${MEMORIES.join(" or ")}.`);
 }
 
 function numberOf(name: keyof typeof LIMITS, text: string | boolean | undefined, now: number): number {
@@ -195,7 +206,8 @@ function complaintsOf(protocol: string): Complaints {
 /** The checks of this machine. */
 export const MACHINE: Complaints = {
   full: smallDiskComplaint,
-  power: powerComplaint,
+  power: libraryComplaint,
+  slowDisk: libraryComplaint,
   clock: () =>
     findLibfaketime() === null
       ? "libfaketime is not installed; on Debian and Ubuntu: apt-get install libfaketime"

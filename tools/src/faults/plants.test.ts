@@ -1,12 +1,20 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { editOf, PLANT_NAMES, PLANTS } from "./plants.ts";
+import { editOf } from "./edit.ts";
+import { LITTLE_MEMORY } from "./little-memory.ts";
+import { PLANT_NAMES, PLANTS } from "./plants.ts";
 import { BUG_RUNS, WAITING_RUNS } from "./testing/bug-runs.ts";
+
+const sourceOf = ({ file }: { file: string }) =>
+  readFileSync(new URL(`../../../packages/node/src/${file}`, import.meta.url), "utf8");
 
 test.each(PLANT_NAMES)("%s applies to the node as it is", (name) => {
   const plant = PLANTS[name];
-  const source = readFileSync(new URL(`../../../packages/node/src/${plant.file}`, import.meta.url), "utf8");
-  expect(editOf(source, plant)).not.toBe(source);
+  expect(editOf(sourceOf(plant), plant)).not.toBe(sourceOf(plant));
+});
+
+test.each(LITTLE_MEMORY)("little memory applies to the node as it is: $find", (edit) => {
+  expect(editOf(sourceOf(edit), edit)).not.toBe(sourceOf(edit));
 });
 
 test("each bug is in a test run", () => {

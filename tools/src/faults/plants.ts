@@ -1,14 +1,13 @@
-/**
- * Bugs that the harness must find. Each is an edit of the node's source; members with a bug run a program that was built with
- * it, and the source itself does not change.
- */
+/** Bugs that the harness must find. Each is an edit of the node's source. */
 
 import type { Fault } from "./schedule.ts";
 import { CLIENT_NAMES } from "./clients/index.ts";
 import type { ClientName } from "./clients/index.ts";
+import type { Edit } from "./edit.ts";
 import type { Judge } from "./judges.ts";
+import type { Memory } from "./little-memory.ts";
 
-export type Plant = {
+export type Plant = Edit & {
   readonly about: string;
   /** The check that finds it. */
   readonly judge: Judge;
@@ -16,10 +15,8 @@ export type Plant = {
   readonly load: readonly ClientName[];
   /** The faults that reveal the bug, repeated in this order, so that finding it does not depend on luck. */
   readonly faults: readonly Fault[];
-  /** The file, in the sources of packages/node; the text to replace, which must be in it exactly once; and its replacement. */
-  readonly file: string;
-  readonly find: string;
-  readonly replace: string;
+  /** Whether it only shows in members with little memory. */
+  readonly needsLittleMemory?: true;
 };
 
 export type PlantName =
@@ -43,7 +40,10 @@ export type PlantName =
   | "cutValues"
   | "unflushedFiles"
   | "repeatedSends"
-  | "forgivenLoss";
+  | "forgivenLoss"
+  | "unfinishedLeases"
+  | "skippedKeys"
+  | "hastyJournal";
 
 const DAY_S = 86_400;
 
@@ -258,6 +258,39 @@ export const PLANTS: { readonly [name in PlantName]: Plant } = {
     find: `return isOnly ? null : "otherDirectory";`,
     replace: "return null;",
   },
+  unfinishedLeases: {
+    about: "the end of a lease with many keys leaves the last of them",
+    judge: "content",
+    load: ["manyKeys"],
+    faults: [],
+    file: "store/leases.ts",
+    find: "committed(yield* deleteAll(draft, kvs))",
+    replace: "committed(draft.subs > 0 ? draft : yield* deleteAll(draft, kvs))",
+  },
+  skippedKeys: {
+    about: "a list that has no room in memory misses a key between two of its parts",
+    judge: "content",
+    load: ["manyKeys"],
+    faults: [],
+    needsLittleMemory: true,
+    file: "store/long-range.ts",
+    find: "return { kvs, next: kv.key };",
+    replace: String.raw`return { kvs, next: kv.key + "\0" };`,
+  },
+  hastyJournal: {
+    about: "a write of the journal counts as done when it has begun",
+    judge: "linearizability",
+    load: ["registers"],
+    faults: [{ type: "slowDisk", whom: "all", delayMs: 200, crashes: true, ms: 500 }],
+    file: "storage/journal/files.ts",
+    find: "  async write(sectors: Buffer, place: number): Promise<void> {",
+    replace: `  #last: Promise<void> = Promise.resolve();
+  async write(sectors: Buffer, place: number): Promise<void> {
+    const copy = Buffer.from(sectors);
+    this.#last = this.#last.then(() => this.#write(copy, place)).catch(() => undefined);
+  }
+  async #write(sectors: Buffer, place: number): Promise<void> {`,
+  },
 };
 
 export const PLANT_NAMES: readonly PlantName[] = Object.keys(PLANTS).filter(
@@ -269,10 +302,7 @@ export function loadFor(plants: readonly Plant[]): readonly ClientName[] {
   return CLIENT_NAMES.filter((name) => plants.some(({ load }) => load.includes(name)));
 }
 
-/** @throws Error if the text is not there exactly once */
-export function editOf(source: string, { file, find, replace }: Plant): string {
-  const times = source.split(find).length - 1;
-  if (times !== 1)
-    throw new Error(`The bug no longer applies: the text that it edits is ${times} times in ${file}:\n${find}`);
-  return source.replace(find, () => replace);
+/** The memory with which these bugs show. */
+export function memoryFor(plants: readonly Plant[], otherwise: Memory): Memory {
+  return plants.some(({ needsLittleMemory }) => needsLittleMemory) ? "little" : otherwise;
 }

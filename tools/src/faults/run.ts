@@ -16,6 +16,8 @@ import { equipmentFor } from "./equipment.ts";
 import { inflict } from "./faults.ts";
 import { checkWatchers } from "./judges.ts";
 import type { Judge, Violation, Written } from "./judges.ts";
+import { LITTLE_MEMORY } from "./little-memory.ts";
+import type { Memory } from "./little-memory.ts";
 import { buildMember } from "./member-program.ts";
 import type { Plant } from "./plants.ts";
 import { Operator } from "./operator.ts";
@@ -46,6 +48,7 @@ export type RunOptions = {
   /** If not empty, these faults are repeated instead. */
   readonly script: readonly Fault[];
   readonly snapshotCount: number;
+  readonly memory: Memory;
   /** The members' bugs, to show that the harness finds them. */
   readonly plants: readonly Plant[];
   readonly note: (what: string) => void;
@@ -85,14 +88,14 @@ async function runIn(directory: string, options: RunOptions): Promise<Report> {
     note(`  found by ${of}: ${text.split("\n")[0] ?? ""}`);
     violations.push({ of, text });
   };
-  const { clocks, disks, environmentOf } = equipmentFor(options.faults, directory);
+  const { environmentOf, ...equipment } = equipmentFor(options.faults, directory);
   note(`starting ${size} members`);
   const cluster = await Cluster.start({
     directory,
     size,
     protocol,
     snapshotCount,
-    program: await buildMember(directory, plants),
+    program: await buildMember(directory, options.memory === "little" ? [...LITTLE_MEMORY, ...plants] : plants),
     environmentOf,
     onComplaint: complain,
   });
@@ -109,7 +112,7 @@ async function runIn(directory: string, options: RunOptions): Promise<Report> {
     await Promise.all(
       cluster.names.map((name) => eventually(() => cluster.ask(name, (client) => client.get("begun")))),
     );
-    const report = await new Run({ cluster, clocks, disks, note, complain }, options, violations).all();
+    const report = await new Run({ ...equipment, cluster, note, complain }, options, violations).all();
     return { ...report, replaced: operator?.replaced ?? 0 };
   } finally {
     await operator?.close();

@@ -22,7 +22,7 @@ test("each fault happens once before any happens again", () => {
 test("in the long run every fault happens to every member", () => {
   const planned = first(2_000, 1, 5, FAULT_NAMES);
   const whom = new Set(planned.flatMap(({ fault }) => ("whom" in fault ? [fault.whom] : [])));
-  expect(whom).toEqual(new Set(["leader", 0, 1, 2, 3, 4]));
+  expect(whom).toEqual(new Set(["leader", "all", 0, 1, 2, 3, 4]));
   const damages = new Set(planned.flatMap(({ fault }) => (fault.type === "damage" ? [fault.damage.type] : [])));
   expect(damages).toEqual(new Set(["flip", "cut", "cutPages", "tornEnd", "tornHead", "misplaced", "empty", "gone"]));
 });

@@ -82,6 +82,14 @@ export type Fault =
       readonly bytesPerSecond: number;
       readonly delayMs: number;
       readonly ms: number;
+    }
+  /** Each flush takes `delayMs` longer. With `crashes`, the members are killed while their disks are still slow. */
+  | {
+      readonly type: "slowDisk";
+      readonly whom: Whom | "all";
+      readonly delayMs: number;
+      readonly crashes: boolean;
+      readonly ms: number;
     };
 
 export type FaultName = Fault["type"];
@@ -95,6 +103,8 @@ const SECTORS = 8;
 const MILLION = 1_000_000;
 /** About a timer's length, more than a lease, and more than any timeout. */
 const JUMPS_S: readonly number[] = [1, 10, 600, 86_400];
+/** With the last one, a member takes its disk for hung. */
+const DISK_DELAYS_MS: readonly number[] = [20, 60, 200, 800];
 
 const PLANS: { readonly [name in FaultName]: Plan<Extract<Fault, { readonly type: name }>> } = {
   kill: (random, size) => ({ type: "kill", whom: whom(random, size), ms: aWhile(random) }),
@@ -159,6 +169,14 @@ const PLANS: { readonly [name in FaultName]: Plan<Extract<Fault, { readonly type
     bytesPerSecond: random.integer(500, 3_000) * 1_000,
     delayMs: random.integer(0, 100),
     ms: aWhile(random),
+  }),
+  slowDisk: (random, size) => ({
+    type: "slowDisk",
+    whom: random.chance(25) ? "all" : whom(random, size),
+    delayMs: random.pick(DISK_DELAYS_MS),
+    crashes: random.chance(50),
+    // Work needs some time to pile up.
+    ms: 2 * aWhile(random),
   }),
 };
 

@@ -9,6 +9,7 @@ import type { Clocks } from "./clocks.ts";
 import type { Judge } from "./judges.ts";
 import type { Disks } from "./power/disks.ts";
 import type { Whom } from "./schedule.ts";
+import type { DiskDelays } from "./slow-disk/delays.ts";
 
 export type Stage = {
   readonly cluster: Cluster;
@@ -16,6 +17,8 @@ export type Stage = {
   readonly clocks: Clocks | null;
   /** Null if it is not observed what members flush. */
   readonly disks: Disks | null;
+  /** Null if disks are never made slow. */
+  readonly delays: DiskDelays | null;
   /** Prints an action. */
   readonly note: (what: string) => void;
   /** Reports that a member did something that it must never do. Without a check's name, it is about how a member ended. */

@@ -76,21 +76,9 @@ export class Timeline {
     this.#events = [];
   }
 
-  /** Calls `visit` with the keys at each of these revisions, which are ascending. */
-  visit(revisions: readonly number[], visit: (index: number, content: Content) => void): void {
-    const content = new Map(this.#before);
-    let next = 0;
-    for (const [index, revision] of revisions.entries()) {
-      for (
-        let event = this.#events[next];
-        event !== undefined && event.revision <= revision;
-        event = this.#events[next]
-      ) {
-        change(content, event);
-        next += 1;
-      }
-      visit(index, content);
-    }
+  /** Calls `onEach` with the keys at the revision of each read. These are ascending. */
+  visit<Read extends AtRevision>(reads: readonly Read[], onEach: (read: Read, content: Content) => void): void {
+    visit(this.#before, this.#events, reads, onEach);
   }
 
   close(): void {
@@ -98,7 +86,27 @@ export class Timeline {
   }
 }
 
-function change(content: Map<string, Version>, { key, value, revision }: Seen): void {
+type AtRevision = { readonly revision: number };
+
+/** As `Timeline.visit`, for the keys `before` and their later changes. */
+export function visit<Read extends AtRevision>(
+  before: Content,
+  events: readonly Seen[],
+  reads: readonly Read[],
+  onEach: (read: Read, content: Content) => void,
+): void {
+  const content = new Map(before);
+  let next = 0;
+  for (const read of reads) {
+    for (let event = events[next]; event !== undefined && event.revision <= read.revision; event = events[next]) {
+      change(content, event);
+      next += 1;
+    }
+    onEach(read, content);
+  }
+}
+
+export function change(content: Map<string, Version>, { key, value, revision }: Seen): void {
   if (value === null) content.delete(key);
   else content.set(key, { key, value, revision });
 }

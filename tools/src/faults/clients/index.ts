@@ -3,6 +3,7 @@
 import type { ClientKind } from "./client-kind.ts";
 import { LateWatchers } from "./late-watchers.ts";
 import { Leases } from "./leases.ts";
+import { ManyKeys } from "./many-keys/index.ts";
 import { OldReads } from "./old-reads.ts";
 import { Registers } from "./registers.ts";
 import { Sessions } from "./sessions.ts";
@@ -10,7 +11,7 @@ import { Sessions } from "./sessions.ts";
 export type { Counts, Verdict, Workload } from "./client-kind.ts";
 
 export type ClientName =
-  "registers" | "transactions" | "largeValues" | "oldReads" | "lateWatchers" | "sessions" | "leases";
+  "registers" | "transactions" | "largeValues" | "manyKeys" | "oldReads" | "lateWatchers" | "sessions" | "leases";
 
 /** The largest values that fit into a request of 1.5 MiB, the default limit: alone, and in a transaction of 128, the limit too. */
 const VALUE_BYTES_MAX = 1_572_000;
@@ -59,6 +60,11 @@ export const CLIENTS: { readonly [name in ClientName]: ClientKind } = {
         comparing: 0,
         areKept: false,
       }),
+  },
+  manyKeys: {
+    about: "write, delete, list and watch thousands of keys",
+    judge: "content",
+    create: (site) => new ManyKeys(site),
   },
   oldReads: {
     about: "read at old revisions, and compact the history",

@@ -57,15 +57,10 @@ export class OldReads implements Workload {
   judge(): Verdict {
     const reads = this.#reads.toSorted((a, b) => a.revision - b.revision);
     const wrong: string[] = [];
-    const visit = (index: number, content: Content): void => {
-      const read = reads[index];
-      const error = read === undefined ? null : errorOf(read, content);
+    this.#site.timeline.visit(reads, (read, content) => {
+      const error = errorOf(read, content);
       if (error !== null) wrong.push(error);
-    };
-    this.#site.timeline.visit(
-      reads.map(({ revision }) => revision),
-      visit,
-    );
+    });
     return { violations: violationsOf("history", [...this.#complaints, ...wrong]), unknown: [] };
   }
 
@@ -105,8 +100,12 @@ export class OldReads implements Workload {
   }
 }
 
-/** How the read differs from the timeline, or null. */
-export function errorOf({ keys, revision, found }: OldRead, content: Content): string | null {
+/** How the read differs from `content`, or null. `source` says how that is known. */
+export function errorOf(
+  { keys, revision, found }: OldRead,
+  content: Content,
+  source = "the watchers had seen",
+): string | null {
   const expected =
     keys.type === "key"
       ? [content.get(keys.name) ?? []].flat()
@@ -118,7 +117,7 @@ export function errorOf({ keys, revision, found }: OldRead, content: Content): s
   if (at === -1 && read?.length === due?.length) return null;
   const place = at === -1 ? (due?.length ?? 0) : at;
   return (
-    `a read of ${keys.name} at revision ${revision} found ${read?.[place] ?? "nothing more"}, and the watchers had seen ` +
+    `a read of ${keys.name} at revision ${revision} found ${read?.[place] ?? "nothing more"}, and ${source} ` +
     `${due?.[place] ?? "nothing more"}`
   );
 }

@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Random } from "../random.ts";
-import { Disks, powerComplaint } from "./disks.ts";
+import { libraryComplaint } from "../c-library.ts";
+import { Disks } from "./disks.ts";
 
-test.skipIf(powerComplaint() !== null)(
+test.skipIf(libraryComplaint() !== null)(
   "a file does not get the flushed content of an earlier one with its inode",
   () => {
     const directory = mkdtempSync(join(tmpdir(), "quorate-disks-"));

@@ -3,7 +3,6 @@
  * second directory when the member flushes them. After the member was killed, its data directory gets that content.
  */
 
-import { execFileSync } from "node:child_process";
 import {
   copyFileSync,
   existsSync,
@@ -15,23 +14,11 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { compileLibrary } from "../c-library.ts";
 import type { Random } from "../random.ts";
 
-const SOURCE = fileURLToPath(new URL("flushed.c", import.meta.url));
 /** A disk writes whole pages of this size, in any order. */
 const PAGE = 4_096;
-
-/** Why members can't be watched on this machine; null if they can. */
-export function powerComplaint(): string | null {
-  if (process.platform !== "linux") return "only Linux loads the library that shows what was flushed";
-  try {
-    execFileSync("cc", ["--version"], { stdio: "ignore" });
-    return null;
-  } catch {
-    return "there is no C compiler; on Debian and Ubuntu: apt-get install gcc libc6-dev";
-  }
-}
 
 export class Disks {
   readonly #directory: string;
@@ -40,8 +27,7 @@ export class Disks {
   /** Compiles the library. `directory` gets it, and a folder for each member. */
   constructor(directory: string) {
     this.#directory = directory;
-    this.#library = join(directory, "flushed.so");
-    execFileSync("cc", ["-shared", "-fPIC", "-O2", "-o", this.#library, SOURCE, "-ldl", "-lpthread"]);
+    this.#library = compileLibrary(new URL("flushed.c", import.meta.url), directory);
   }
 
   /** For a start of the member that has its data in `data`. */

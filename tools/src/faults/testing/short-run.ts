@@ -29,11 +29,13 @@ const OPTIONS: Omit<RunOptions, "note"> = {
   faults: [],
   script: [],
   snapshotCount: 200,
+  memory: "usual",
   plants: [],
 };
 
 /** Faults that need a Debian package. If QUORATE_TEST_PACKAGES is "required", as in `.ci/run`, they fail without it. */
-const REQUIRED: readonly FaultName[] = process.env["QUORATE_TEST_PACKAGES"] === "required" ? ["clock", "power"] : [];
+const REQUIRED: readonly FaultName[] =
+  process.env["QUORATE_TEST_PACKAGES"] === "required" ? ["clock", "power", "slowDisk"] : [];
 
 /** The faults that this machine allows. Each of the others is reported once. */
 export const possible: readonly FaultName[] = FAULT_NAMES.filter((name) => {
