@@ -3,6 +3,7 @@
 import { describe, expect, test } from "vitest";
 import {
   ack,
+  ackEpoch,
   after,
   b,
   broadcast,
@@ -13,6 +14,7 @@ import {
   from,
   HEARTBEAT,
   message,
+  nodes,
   outputs,
   refusals,
   request,
@@ -23,7 +25,7 @@ import {
 import { lastIndex } from "../log/index.ts";
 import { nodeId } from "../protocol.ts";
 import type { NodeId } from "../protocol.ts";
-import { knownLeader, zab } from "./index.ts";
+import { knownLeader, zab, zabConfig } from "./index.ts";
 import type { Message, MessageBody, ZabInput } from "./index.ts";
 
 describe("phase 3, broadcast", () => {
@@ -84,6 +86,34 @@ describe("phase 3, broadcast", () => {
   test("a leader without answers from a majority gives up", () => {
     const { state } = after(c, established(), HEARTBEAT, HEARTBEAT);
     expect(state.volatile.role.type).toBe("looking");
+  });
+
+  describe("with repeatsEpoch", () => {
+    function run(repeatsEpoch: boolean, ...inputs: readonly ZabInput[]) {
+      const config = zabConfig({ self: c, nodes, silentHeartbeats: 4, repeatsEpoch });
+      let state = established();
+      return inputs.map((input) => {
+        const step = zab.step(config, state, input);
+        ({ state } = step);
+        const toB = sent(step.effects).flatMap(([to, { type }]) => (to === b ? [type] : []));
+        return [state.volatile.role.type, ...toB, ...outputs(step.effects)];
+      });
+    }
+    const [usual, late] = [
+      ["leader", "propose"],
+      ["leader", "propose", "newEpoch"],
+    ];
+
+    test("a follower that has not answered a heartbeat gets the epoch again, and its answer keeps the leader in place", () => {
+      const inputs = [HEARTBEAT, HEARTBEAT, HEARTBEAT, ackEpoch(), HEARTBEAT, HEARTBEAT];
+      expect(run(true, ...inputs)).toEqual([usual, late, late, ["leader"], usual, late]);
+      expect(run(false, ...inputs).slice(0, 5)).toEqual([usual, usual, usual, ["leader"], ["looking", "vote"]]);
+    });
+
+    test("that answer confirms no read, and without it the leader gives up as usual", () => {
+      expect(run(true, request({ type: "read", id: "r" }), ackEpoch())).toEqual([usual, ["leader"]]);
+      expect(run(true, HEARTBEAT, HEARTBEAT, HEARTBEAT, HEARTBEAT).at(-1)).toEqual(["looking", "vote"]);
+    });
   });
 
   test("a follower that misses its leader looks for another one", () => {

@@ -13,6 +13,12 @@ export type ZabOptions = FlowOptions &
     readonly cluster?: string;
     /** After this many heartbeats without answers from a quorum, a leader gives up. Default: 10. */
     readonly silentHeartbeats?: number;
+    /**
+     * Whether a leader sends NEWEPOCH again to a follower whose answers are late, and takes ACK-E as a sign of life. Heartbeats must not
+     * overtake transactions, and these two messages may. Without it, no leader stays on a line that needs `silentHeartbeats` for one
+     * message. Default: false.
+     */
+    readonly repeatsEpoch?: boolean;
   };
 
 /**
@@ -28,5 +34,6 @@ export function zabConfig(options: ZabOptions): Config {
   if (nodes.length > 0 && !nodes.includes(self)) {
     throw new RangeError(`Node ${self} is not among the nodes: ${nodes.join(", ")}.`);
   }
-  return { self, cluster, nodes, ...flowLimits(options), ...silenceLimits(options) };
+  const repeating = options.repeatsEpoch === true ? ({ repeatsEpoch: true } as const) : {};
+  return { self, cluster, nodes, ...flowLimits(options), ...silenceLimits(options), ...repeating };
 }

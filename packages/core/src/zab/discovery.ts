@@ -8,7 +8,7 @@ import { accepting, compare, endOf, promisedTo } from "./history.ts";
 import type { AckEpoch } from "./messages.ts";
 import { changeRole, follow } from "./roles.ts";
 import { lead, synchronise } from "./synchronisation.ts";
-import type { Acknowledged, Config, Discovering, Durable, ZabState, ZabStep } from "./types.ts";
+import type { Acknowledged, Config, Discovering, Durable, Leader, ZabState, ZabStep } from "./types.ts";
 
 /**
  * Begins an epoch above all that this node has heard of. Its message waits for the disk, so the node never uses the epoch again
@@ -61,11 +61,17 @@ export function onAckEpoch(config: Config, state: ZabState, from: NodeId, messag
     case "discovering":
       return acknowledge(config, state, role, acknowledged);
     case "leader":
-      return synchronise(config, state, [acknowledged]);
+      return synchronise(config, config.repeatsEpoch === true ? heardFrom(state, role, from) : state, [acknowledged]);
     case "looking":
     case "follower":
       return unchanged(state);
   }
+}
+
+/** The answer says nothing about the follower's transactions, and confirms no read: it may be old. */
+function heardFrom(state: ZabState, leader: Leader, from: NodeId): ZabState {
+  const progress = leader.progress.map((of) => (of.node === from ? { ...of, silent: 0 } : of));
+  return withRole(state, { ...leader, progress });
 }
 
 /** The prospective leader follows itself: it has accepted the epoch once that is on its disk. */

@@ -1,12 +1,16 @@
 /** The messages that a node repeats with each heartbeat, since they may have been lost. */
 
 import { afterHeartbeat } from "../leader-log/index.ts";
+import type { NodeId } from "../protocol.ts";
 import { configurationOf, isQuorum, othersOf } from "./configuration.ts";
 import { announceEpoch } from "./discovery.ts";
 import { andThen, setTimer, unchanged, withRole } from "./effects.ts";
 import { look, voteToAll } from "./election.ts";
 import { sendHeartbeats } from "./replication.ts";
 import type { Config, Discovering, Leader, ZabState, ZabStep } from "./types.ts";
+
+/** The count of a follower that has not answered the last heartbeat. */
+const LATE_HEARTBEATS = 2;
 
 export function onHeartbeat(config: Config, state: ZabState): ZabStep {
   const { role } = state.volatile;
@@ -35,7 +39,7 @@ function discoverOn(config: Config, state: ZabState, role: Discovering): ZabStep
 }
 
 /**
- * Also offers the epoch to nodes that have not accepted it. A leader without answers from a quorum for long gives up: the others
+ * Also offers the epoch to nodes that have not accepted it, and with `repeatsEpoch` to those that are late. A leader without answers from a quorum for long gives up: the others
  * may hear from it, and would otherwise never look for another one.
  */
 function leadOn(config: Config, state: ZabState, leader: Leader): ZabStep {
@@ -43,7 +47,9 @@ function leadOn(config: Config, state: ZabState, leader: Leader): ZabStep {
   const progress = leader.progress.map((of) => afterHeartbeat(config, of));
   const answering = progress.filter(({ silent }) => silent < silentHeartbeats).map(({ node }) => node);
   if (!isQuorum(configurationOf(config, state), [config.self, ...answering])) return look(config, state);
-  const missing = othersOf(config, state).filter((id) => !progress.some(({ node }) => node === id));
+  const lateFrom = config.repeatsEpoch === true ? LATE_HEARTBEATS : Infinity;
+  const isInTime = (id: NodeId): boolean => progress.some(({ node, silent }) => node === id && silent < lateFrom);
+  const missing = othersOf(config, state).filter((id) => !isInTime(id));
   return andThen(
     sendHeartbeats(config, withRole(state, { ...leader, progress })),
     (next) => announceEpoch(config, next, missing),

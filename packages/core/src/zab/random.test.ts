@@ -29,6 +29,10 @@ const clusters: readonly (readonly [string, Case<Zab>])[] = [
   ["two nodes", { subject, members: zabMembers(["a", "b"], SMALL) }],
   ["three nodes with small limits", three],
   [
+    "three nodes that resend late, and repeat their epoch",
+    { subject, members: zabMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8, repeatsEpoch: true }) },
+  ],
+  [
     "three nodes that resend late",
     { subject, members: zabMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8 }) },
   ],

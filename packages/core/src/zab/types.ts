@@ -181,6 +181,7 @@ export type Config = FlowLimits &
     readonly cluster: string;
     /** The first voters. Empty at a node that joins. */
     readonly nodes: readonly NodeId[];
+    readonly repeatsEpoch?: true;
   };
 
 /** Zab: total order broadcast that also keeps the order of each primary. */

@@ -110,6 +110,12 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
   // Not promises: a candidate gets their entries once, and all clients wait for it.
   hasEntries: ({ type }) => type === "accept" || type === "chosenSlots",
 
+  ballots: {
+    timer: "election",
+    highest: ({ durable }) => durable.promised,
+    isRepeated: ({ type }) => type === "promise",
+  },
+
   view(config, state) {
     const { nodes, learners } = groupOf(state);
     return {

@@ -85,6 +85,12 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
       ? "value" in message.message
       : message.type === "messages" || message.type === "decisions",
 
+  ballots: {
+    timer: "consensus retry",
+    highest: (state) => latestDurable(state).instance.state.promised?.round ?? 0,
+    isRepeated: ({ type }) => type === "consensus" || type === "messages",
+  },
+
   isEarly: (message, state) => message.type === "consensus" && message.round > latestDurable(state).instance.round,
 
   view(config, state) {

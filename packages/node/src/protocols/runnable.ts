@@ -61,6 +61,16 @@ export type Refusal =
   | { readonly type: "membership"; readonly learnersFirst: boolean }
   | { readonly type: "transfer"; readonly isTargetWrong: boolean };
 
+/** Ballots that only end once whole values have arrived. They need help on a slow line: see `Backoff` and `LongCopies`. */
+type Ballots<S extends Signature> = {
+  /** The timer that gives a ballot up, and begins the next one. */
+  readonly timer: S["timer"];
+  /** The number of the highest ballot that a member has promised. */
+  readonly highest: (state: State<S>) => number;
+  /** Whether a message may be long, and is sent again by timers until it has had its effect. */
+  readonly isRepeated: (message: S["message"]) => boolean;
+};
+
 /** A protocol that a node can run. */
 export type Runnable<S extends Signature> = {
   readonly name: string;
@@ -79,6 +89,8 @@ export type Runnable<S extends Signature> = {
   isInOrder(message: S["message"]): boolean;
   /** Whether a message brings entries for the log. Such messages wait while this member is far behind with applying. */
   hasEntries(message: S["message"]): boolean;
+  /** Missing if the protocol elects a leader by short messages alone. */
+  readonly ballots?: Ballots<S>;
   /** Whether the protocol would drop a message now, but can use it soon. Without this function, none is early. */
   isEarly?(message: S["message"], state: State<S>): boolean;
   /**

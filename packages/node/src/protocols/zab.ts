@@ -55,6 +55,8 @@ export const zabRunnable: Runnable<Zab> = {
       uncommittedMax: 16_384,
       // A follower answers the next heartbeat after a loss, so a missing answer is only slow.
       resendAfterHeartbeats: 64,
+      // Heartbeats wait behind long transactions.
+      repeatsEpoch: true,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),
     });
   },

@@ -5,6 +5,7 @@ import type { NodeId, Signature } from "@quorate/core";
 import type { Runnable } from "../../protocols/index.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
 import { ReplicatedStore } from "../replication.ts";
+import { Lines } from "./lines.ts";
 import { QUIET_LISTENER } from "./quiet-listener.ts";
 import { IDLE, nothing, setup as alone, turn } from "./replication-rig.ts";
 
@@ -23,6 +24,8 @@ export class Trio<S extends Signature> {
   /** For each member, the commands that were delivered to it and are not applied yet. */
   readonly #backlogs = voters.map(() => 0);
   readonly #clock = new FakeClock();
+  readonly lines: Lines = new Lines(this.#clock);
+  #muted: ReplicatedStore<S> | null = null;
   #makeRoom: (() => void) | null = null;
   #hasRoom = false;
 
@@ -44,7 +47,11 @@ export class Trio<S extends Signature> {
         durable: runnable.protocol.initial(runnable.config(setup)),
         write: () => Promise.resolve(),
         storage: { ...IDLE.storage, room: () => (this.slow === this.members[at] ? this.#room() : null) },
-        send: (to, message) => this.#reached(self, to)?.receive(self, message),
+        send: (to, message) => {
+          const receiver = this.#muted === this.members[at] ? undefined : this.#reached(self, to);
+          if (receiver === undefined) return;
+          this.lines.carry(self, to, message, runnable.isInOrder(message), () => receiver.receive(self, message));
+        },
         forward: (to, commands) =>
           this.#reached(self, to)?.takeForwarded(commands) ?? Promise.resolve({ type: "unsent" }),
         compaction: { commands: Infinity, bytes: logBytes, kept: 0.05, changedBytes: Infinity },
@@ -78,6 +85,14 @@ export class Trio<S extends Signature> {
       this.#clock.advance(alone.heartbeatMs / 2);
       for (let times = 0; times < 4; times++) await turn();
     }
+  }
+
+  /** For a while, the messages of this member are lost. Then it is told so. */
+  async mute(member: ReplicatedStore<S>, ms: number): Promise<void> {
+    this.#muted = member;
+    await this.pass(ms);
+    this.#muted = null;
+    for (const [at, voter] of voters.entries()) if (this.members[at] !== member) member.reportLoss(voter);
   }
 
   /** The commands that a member has in memory and has not applied. */

@@ -1,0 +1,68 @@
+/** The quorum needs a line that takes several election timeouts for one value, with each protocol. The value has to be chosen all the same. */
+
+import { describe, expect, onTestFinished, test } from "vitest";
+import { protocols } from "../protocols/index.ts";
+import type { Replication } from "./replication-types.ts";
+import { put } from "./testing/replication-rig.ts";
+import { Trio } from "./testing/trio-rig.ts";
+
+const VALUE = "v".repeat(1_000_000);
+/** How often the value may be sent, and how many times as long as that it may take: with one leader, and if ballots compete. */
+const [USUAL, COMPETING] = [2, 16];
+
+for (const protocol of protocols.values()) {
+  protocol((runnable) => {
+    describe.for([3, 10])(`with ${runnable.name}, and %i s for a value`, (seconds) => {
+      async function started() {
+        const trio = new Trio(runnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
+        onTestFinished(() => trio.stop());
+        const [leader, follower, third] = await trio.led();
+        await trio.pass(1_000);
+        trio.cutOff = third;
+        trio.lines.bytesPerSecond = VALUE.length / seconds;
+        const write = (at: Replication) => void at.propose({ ...put("key"), value: VALUE }).catch(() => undefined);
+        const expectChosen = async (times: number) => {
+          const revisions = () => [leader, follower].map(({ store }) => store.revision);
+          for (let left = times * seconds; left > 0 && revisions().includes(1); left--) await trio.pass(1_000);
+          expect(revisions()).toEqual([2, 2]);
+          expect(Math.floor(trio.lines.longBytes / VALUE.length)).toBeLessThanOrEqual(times);
+        };
+        return { trio, leader, follower, write, expectChosen };
+      }
+
+      test("the leader's value is chosen, and it stays the leader", async () => {
+        const { leader, write, expectChosen } = await started();
+        const { term } = leader.view;
+        write(leader);
+        await expectChosen(USUAL);
+        expect(leader.view.term).toBe(term);
+      });
+
+      test("a follower's value is chosen", async () => {
+        const { follower, write, expectChosen } = await started();
+        write(follower);
+        await expectChosen(runnable.acceptsAnywhere === true ? COMPETING : USUAL);
+      });
+
+      test.for([0.5, 1])("it is chosen if the leader loses its place after %f of that time", async (share) => {
+        const { trio, leader, follower, write, expectChosen } = await started();
+        write(leader);
+        await trio.pass(share * seconds * 1_000 - 100);
+        await trio.mute(follower, 3_000);
+        await expectChosen(COMPETING);
+      });
+    });
+
+    test(`with ${runnable.name}, a long message that is reported as lost is sent again at once`, async () => {
+      const trio = new Trio(runnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
+      onTestFinished(() => trio.stop());
+      const [leader, follower, third] = await trio.led();
+      await trio.pass(1_000);
+      trio.cutOff = third;
+      leader.propose({ ...put("key"), value: VALUE }).catch(() => undefined);
+      await trio.mute(leader, 200);
+      await trio.pass(300);
+      expect(follower.store.revision).toBe(2);
+    });
+  });
+}
