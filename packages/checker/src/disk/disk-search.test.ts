@@ -104,6 +104,20 @@ const pairs = (constraint: () => boolean): Model => {
   );
 };
 
+test("the state that was expanded last can be shown at any time, as reports of progress do", () => {
+  const explorer = new Explorer(systemOf(pairs(() => true)), {}, true);
+  const disk = new DiskSearch(explorer, { folder, statesInMemory: 5_000 });
+  // The last level finds nothing new, and takes long.
+  while (explorer.distinct < 80_000) {
+    explorer.advance(100);
+    if (!explorer.isPaused) continue;
+    const { latest } = explorer;
+    disk.pass();
+    expect(explorer.latest).toEqual(latest);
+  }
+  disk.end();
+});
+
 test.runIf(process.platform === "linux").each([
   ["found", "states.new"],
   ["waiting", "frontier-8"],

@@ -240,6 +240,7 @@ export class Explorer implements Sink {
    * @returns for each state that waited, how many were put back until then
    */
   #keepPart(part: number, parts: number): Int32Array {
+    this.#copyLatest();
     const state = emptyCursor();
     const kept = new Int32Array(this.#frontier.size);
     const first = this.#parent + 1;
@@ -260,6 +261,13 @@ export class Explorer implements Sink {
     this.#levelEnd = this.#log.size - this.#frontier.size;
     this.#parent = this.#levelEnd - 1;
     return kept;
+  }
+
+  /** Call it before the frontier is put in order again, which overwrites the place of the state that was expanded last. */
+  #copyLatest(): void {
+    const { from } = this.#system;
+    from.words = from.words.slice(from.at, from.at + from.length);
+    from.at = 0;
   }
 
   /** What it has found since the last exchange, for the other searches. */
@@ -324,6 +332,7 @@ export class Explorer implements Sink {
     this.#unsure = null;
     const first = this.#log.size - actions.length;
     const { parents, ordinals } = this.#log.cut(first);
+    this.#copyLatest();
     const state = emptyCursor();
     const recount = this.#recounter();
     const waiting = this.#frontier.size;
