@@ -16,6 +16,9 @@ const ADVICE =
   "A name is exchanged where it is a whole text or the name of a field. Lists that are sets, and so have no order of their own, " +
   "are named in symmetry.sets.";
 
+const UNCHANGED =
+  "This is the same step, with the names as before. Is one of them also the name of a field that has to stay?";
+
 /** The exchanged names, as in `n1 -> n2, n2 -> n1`. */
 export function namesText(names: Permutation): string {
   return [...names].map(([name, next]) => `${name} -> ${next}`).join(", ");
@@ -60,6 +63,7 @@ export function explainStep(
     counterpart === undefined
       ? `With exchanged names, ${due === null ? "one of its steps" : actionText(due)} is not possible.`
       : `With exchanged names:\n${indented(counterpart.text)}`,
+    ...(missing !== undefined && missing.text === counterpart?.text ? [UNCHANGED] : []),
   ];
   return new AsymmetryError(
     `symmetry declares names as interchangeable, but they are not (${namesText(names)}).\n${told.join("\n")}\n${ADVICE}` +

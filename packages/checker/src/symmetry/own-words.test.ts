@@ -5,6 +5,7 @@ import type { Effect, Protocol, Signature } from "@quorate/core";
 import { expect, test } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { model, value } from "../model/model.ts";
 import { run } from "../run.ts";
 import type { RunResult } from "../run.ts";
 
@@ -105,4 +106,16 @@ test.each([{ x: 1, y: 2 }, { y: 1 }])("timers with the budgets %j are not exchan
   const reduced = await run(alarms(timeouts), { reduce: "symmetry" });
   expect(counts(reduced)).toEqual(counts(await run(alarms(timeouts))));
   expect(JSON.stringify(reduced)).toContain("other lengths or budgets");
+});
+
+test("a name that is also a field's gets a hint, since the step and its twin look the same", async () => {
+  const writing = model(
+    { written: value<{ readonly v: string } | null>(null) },
+    {
+      actions: (action) => ({ write: action({ v: ["u", "v"] }, (_, { v }) => ({ written: { v } })) }),
+      symmetry: { interchangeable: [["u", "v"]] },
+    },
+  );
+  const { failure } = await run(writing, { reduce: "symmetry" });
+  expect(failure?.error.message).toContain("Is one of them also the name of a field");
 });
