@@ -65,7 +65,7 @@ export interface RunResult extends Progress {
   /** The number of states by their number of new successors. */
   readonly outdegrees: readonly number[];
   readonly limit: LimitName | null;
-  /** Sentences on fields that functions look for in states, and that none has: these are always undefined. */
+  /** Sentences on fields that functions look for in states, and that none has: these are always undefined. Also on functions that tell equal records apart by ===. */
   readonly missingFields?: readonly string[];
   /** Only in the result of one of several searches: from these, `missingFields` is found for all together. */
   readonly fieldsSeen?: FieldsSeen;

@@ -56,8 +56,8 @@ export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenP
     return results;
   };
   const projected = (read: Projection): readonly unknown[] =>
-    (projections.get(read) ?? projectionsBy(read)).map((result) =>
-      given.projected.results.value(recorder.take(result)),
+    (projections.get(read) ?? projectionsBy(read)).map((result, node) =>
+      recorder.places.at(node, given.projected.results.value(recorder.take(result))),
     );
   const nodes = perEvaluation(recorder, () =>
     lateList({

@@ -7,6 +7,7 @@ import type { Hasher } from "../values/hash.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { ImpureError, Restart } from "../values/purity.ts";
 import { Canon } from "./canon.ts";
+import { EqualPlaces } from "./equal-places.ts";
 import type { Read } from "./reads.ts";
 
 /** A read with its key. */
@@ -33,8 +34,10 @@ export type Given = "kept" | "reverse" | "same" | "watched";
 export class Recorder {
   /** Counts evaluations. A list is valid only in the evaluation for which it was created. */
   evaluation = 0;
+  readonly places: EqualPlaces = new EqualPlaces();
+  /** Null if nothing is to be warned of. */
+  readonly missingFields: MissingFields | null;
   readonly #canon: Canon;
-  readonly #missingFields: MissingFields | null;
   /** The function that is evaluated. */
   #reader = "";
   #log: Taken[] | null = null;
@@ -50,7 +53,7 @@ export class Recorder {
   /** @param hasher computes the hashes of the values in states */
   constructor(hasher: Hasher) {
     this.#canon = new Canon(hasher);
-    this.#missingFields = hasher.missingFields;
+    this.missingFields = hasher.missingFields;
   }
 
   /** Records `read` and returns its key. Shares the cache of earlier reads at the same point. */
@@ -71,7 +74,7 @@ export class Recorder {
 
   /** Whether the last evaluation may have read missing fields, and the report needs them. */
   get isWorthWatching(): boolean {
-    return this.#missingFields !== null && this.#lent.size > 0;
+    return this.missingFields !== null && this.#lent.size > 0;
   }
 
   /** Whether `give` returns the same object in every evaluation. */
@@ -101,7 +104,7 @@ export class Recorder {
     if (lent !== undefined) return lent as T;
     const copy =
       this.#given === "watched"
-        ? (this.#missingFields?.watched(copyOf(kept, "same"), this.#reader) ?? kept)
+        ? (this.missingFields?.watched(copyOf(kept, "same"), this.#reader) ?? kept)
         : copyOf(kept, this.#given);
     this.#lent.set(kept, copy);
     return copy;
@@ -119,7 +122,13 @@ export class Recorder {
    * @throws Restart if a predicate has side effects
    * @throws ImpureError if the call changed a given value
    */
-  record<T>(name: string, call: () => T, guide: Guide | null, given: Given): { readonly result: T; readonly log: Log } {
+  record<T>(
+    name: string,
+    call: () => T,
+    guide: Guide | null,
+    given: Given,
+    places: EqualPlaces["mode"] = "ignored",
+  ): { readonly result: T; readonly log: Log } {
     const log: Taken[] = [];
     this.evaluation++;
     this.#log = log;
@@ -127,6 +136,7 @@ export class Recorder {
     this.#given = given;
     this.#reader = name;
     this.#refusal = null;
+    this.places.begin(places);
     // Clearing allocates memory even if it is empty, as it nearly always is.
     if (this.#lent.size > 0) this.#lent.clear();
     const changed = given === "kept" ? "it changes a byte string of its input" : "it changes its input in place";

@@ -4,6 +4,7 @@ import { atAnotherTime, differenceText } from "../values/clock.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import { attempt, firstDifference, ImpureError, noteCall, ON_IDENTITY, ON_ORDER, Restart } from "../values/purity.ts";
 import { CallSample } from "./call-sample.ts";
+import type { EqualPlaces } from "./equal-places.ts";
 import { ABSENT } from "./pair-map.ts";
 import { OrderError, ReadTree } from "./read-tree.ts";
 import type { Read } from "./reads.ts";
@@ -11,6 +12,9 @@ import type { Given, Guide, Log, Recorder } from "./recorder.ts";
 
 /** After so many calls, a function whose results are found in the cache less than half of the time is no longer cached. */
 const WORTH_REMEMBERING = 4096;
+
+/** In so many first calls of a function, equal records at two places are noticed: see `EqualPlaces`. */
+const PLACES_NOTED = 4096;
 
 export interface TrackedOptions {
   /** The current state for the error if the function is not pure. */
@@ -104,13 +108,17 @@ export class Tracked<R, Kept = R> {
     this.#learnt++;
     for (;;) {
       try {
-        const first = this.#run(this.#remembers ? this.#tree.guide() : null, "kept");
+        const { places, missingFields } = this.#recorder;
+        const notesPlaces = missingFields !== null && this.#learnt <= PLACES_NOTED;
+        const first = this.#run(this.#remembers ? this.#tree.guide() : null, "kept", notesPlaces ? "noted" : "ignored");
+        const { isShared } = places;
         this.#lastParts = 0;
         for (const { read } of first.log) this.#lastParts |= read.part;
         this.#parts |= this.#lastParts;
         this.#sample.count(`${this.#lastParts} ${first.log.length} ${formOf(first.result)}`);
         if (this.#sample.isTwice) this.#compare(first);
         if (this.#sample.isWatched && this.#recorder.isWorthWatching) this.#watch();
+        if (isShared && this.#dependsOnSharing(first)) missingFields?.onSharing(this.name);
         const result = attempt(this.name, [], () => this.#keep(first.result));
         if (this.#remembers) this.#insert(first.log, result);
         return result;
@@ -122,10 +130,10 @@ export class Tracked<R, Kept = R> {
     }
   }
 
-  #run(guide: Guide | null, given: Given): Call<R> {
+  #run(guide: Guide | null, given: Given, places?: EqualPlaces["mode"]): Call<R> {
     noteCall(this.name);
     try {
-      return attempt(this.name, [], () => this.#recorder.record(this.name, this.#call, guide, given));
+      return attempt(this.name, [], () => this.#recorder.record(this.name, this.#call, guide, given, places));
     } catch (error) {
       if (error instanceof ImpureError && error.input === "") throw this.#impure(error.what);
       throw error;
@@ -138,6 +146,15 @@ export class Tracked<R, Kept = R> {
       attempt(this.name, [], () => this.#recorder.record(this.name, this.#call, null, "watched"));
     } catch {
       // Some functions can't take these views, such as structuredClone. The other calls show the errors that count.
+    }
+  }
+
+  /** Calls the function again, with an object for each place. */
+  #dependsOnSharing(first: Call<R>): boolean {
+    try {
+      return !isEqual(this.#run(null, "kept", "separated").result, first.result);
+    } catch {
+      return true;
     }
   }
 

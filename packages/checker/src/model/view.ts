@@ -20,7 +20,7 @@ export function modelView(layout: Layout, tuples: Tuples, context: ViewContext):
   };
   const slotGetter = (slot: number): (() => unknown) => {
     const read = new SlotRead(cursor, slot);
-    return () => recorder.give(layout.table(slot).value(recorder.take(read)));
+    return () => recorder.places.at(slot, recorder.give(layout.table(slot).value(recorder.take(read))));
   };
   for (const place of layout.places) {
     const { name } = place;

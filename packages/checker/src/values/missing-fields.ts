@@ -1,6 +1,8 @@
 /**
  * Fields that a spec's functions look for in records that lack them. Some records may lack a field that others have. But one that no
  * state has is misspelt, or can't occur: it is always undefined, and a property may hold only for that.
+ *
+ * The report's other warning is kept here too, so that it reaches checkpoints and other threads: see `onSharing`.
  */
 
 import { didYouMean } from "@quorate/core/words";
@@ -15,7 +17,8 @@ const WATCHED_EVERY = 256;
 
 interface Missing {
   readonly reader: string;
-  readonly field: string;
+  /** Null if the reader lacks no field, but depends on sharing. */
+  readonly field: string | null;
   /** The fields of the first record without it. */
   readonly names: readonly string[];
 }
@@ -68,6 +71,11 @@ export class MissingFields {
     }
   }
 
+  /** The result of `reader` depends on whether equal records at two places of a state are one object. */
+  onSharing(reader: string): void {
+    this.#missing.set(reader, { reader, field: null, names: [] });
+  }
+
   /** A sentence for each field that no state has. */
   sentences(): readonly string[] {
     return sentencesOf([this.seen()]);
@@ -102,6 +110,14 @@ export function sentencesOf(searches: readonly FieldsSeen[]): readonly string[] 
   const mayOccur = (field: string): boolean =>
     searches.some(({ met }) => met.texts.has(field) || field.length > met.lengthMax);
   return [...new Map(searches.flatMap(({ missing }) => missing)).values()]
-    .filter(({ field }) => !mayOccur(field))
-    .map(({ reader, field, names }) => `${reader} reads ${field}, which no state has.${didYouMean(field, names)}`);
+    .filter(({ field }) => field === null || !mayOccur(field))
+    .map(({ reader, field, names }) =>
+      field === null
+        ? `${reader} ${SHARING}`
+        : `${reader} reads ${field}, which no state has.${didYouMean(field, names)}`,
+    );
 }
+
+const SHARING: string =
+  "gives another result if equal records at two places of a state are two objects. Here they are one, so === is true for them. " +
+  "Tell places apart by their keys or indexes, and compare their content with isEqual.";

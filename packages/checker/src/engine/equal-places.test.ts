@@ -1,0 +1,57 @@
+import { expect, test } from "vitest";
+import type { ClusterState, NodeView } from "../cluster/cluster.ts";
+import { functionOf, model } from "../model/model.ts";
+import { projection } from "../projection.ts";
+import { run } from "../run.ts";
+import { countingCluster } from "../testing/counting.ts";
+import type { CountSignature } from "../testing/counting.ts";
+
+type Node = { readonly role: string; readonly term: number };
+
+/** Both nodes can lead in the same term, after many steps that don't matter. */
+const election = (isSafe: (nodes: readonly Node[]) => boolean) =>
+  model(
+    { node: functionOf(["ada", "bob"], (): Node => ({ role: "follower", term: 0 })) },
+    {
+      deadlock: "allowed",
+      actions: (action) => ({
+        go: action({ who: ["ada", "bob"] as const }, ({ node }, { who }) => {
+          const { term } = node[who];
+          return { node: { [who]: { role: term >= 20 ? "leader" : "follower", term: Math.min(term + 1, 20) } } };
+        }),
+      }),
+      always: { isSafe: ({ node }) => isSafe(Object.values(node)) },
+    },
+  );
+const areRivals = (a: Node, b: Node) => a.role === "leader" && b.role === "leader" && a.term === b.term;
+const WARNING = /^always property isSafe gives another result if equal records at two places .* are two objects/;
+
+test("a property that tells the keys of a variable apart by === gets a warning", async () => {
+  const result = await run(election((nodes) => nodes.every((a) => nodes.every((b) => a === b || !areRivals(a, b)))));
+  expect([result.verdict, result.missingFields]).toEqual(["holds", [expect.stringMatching(WARNING)]]);
+});
+
+test("one that tells them apart by their indexes finds the rivals", async () => {
+  const result = await run(
+    election((nodes) => nodes.every((a, at) => !nodes.slice(at + 1).some((b) => areRivals(a, b)))),
+  );
+  expect(result.verdict).toBe("violated");
+});
+
+test("=== that changes no result gets no warning", async () => {
+  const result = await run(
+    election((nodes) => nodes.every((a) => nodes.every((b) => a === b || a.term + b.term < 50))),
+  );
+  expect([result.verdict, result.missingFields]).toEqual(["holds", []]);
+});
+
+test("the same for the results of a projection", async () => {
+  const countOf = projection(({ disk }: NodeView<CountSignature>) => ({ count: disk.count }));
+  const isSafe = ({ nodes }: ClusterState<CountSignature>) => {
+    const counts = nodes.map(countOf);
+    return counts.every((a) => counts.every((b) => a === b || a.count !== b.count));
+  };
+  const isSteady = ({ nodes }: ClusterState<CountSignature>) => nodes.map(countOf)[1] === nodes.map(countOf)[1];
+  const result = await run(countingCluster({ always: { isSafe, isSteady } }));
+  expect([result.verdict, result.missingFields]).toEqual(["holds", [expect.stringMatching(WARNING)]]);
+});
