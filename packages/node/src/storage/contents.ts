@@ -23,6 +23,12 @@ const WITHOUT_PAGES = 2;
 /** In this version each list had its own chunks, except for pages. */
 const WITHOUT_SHARED_CHUNKS = 3;
 
+/**
+ * The formats of protocols that deliver commands before they write them to the log, since their consensus remembers them anyway. A
+ * checkpoint may be ahead of such a log.
+ */
+const WRITING_LATER: readonly string[] = ["paxos-rounds/1"];
+
 /** Binds a directory to its member. */
 export type Marker = {
   readonly storeVersion: number;
@@ -265,26 +271,26 @@ function assemble(directory: string, records: Records, lastEntry: number | null)
   }
   const entries = log.append(log.emptyLog<Plain>(head.before), records.entries);
   checkLists(directory, head, records);
+  if (!WRITING_LATER.includes(marker.format)) checkApplied(directory, head, records);
   const { left, snapshot, checkpoint, chunks } = records;
   const written = { head, log: entries, left, snapshot, checkpoint, chunks };
   return { marker, journals, pages, unlistedChunks, written };
 }
 
+/** Checks that the log has what was applied. */
+function checkApplied(directory: string, head: HeadRecord, { checkpoint }: Records): void {
+  if (checkpoint === null || checkpoint.applied <= head.lastIndex) return;
+  const found = `${describe({ type: "checkpoint" })} is of entry ${checkpoint.applied}`;
+  throw corrupt(directory, `${found}, but the log ends with ${head.lastIndex}`);
+}
+
 /** Checks that all chunks and pages in the lists exist. */
-function checkLists(
-  directory: string,
-  head: HeadRecord,
-  { snapshot, checkpoint, listed, chunks, pages }: Records,
-): void {
+function checkLists(directory: string, head: HeadRecord, { snapshot, listed, chunks, pages }: Records): void {
   if (snapshot === null && head.snapshot !== null)
     throw corrupt(directory, `${describe({ type: "snapshot" })} is missing`);
   if (snapshot !== null && snapshot.number !== head.snapshot) {
     const found = `${describe({ type: "snapshot" })} is number ${snapshot.number}`;
     throw corrupt(directory, `${found}, but the head record refers to ${head.snapshot ?? "none"}`);
-  }
-  if (checkpoint !== null && checkpoint.applied > head.lastIndex) {
-    const found = `${describe({ type: "checkpoint" })} is of entry ${checkpoint.applied}`;
-    throw corrupt(directory, `${found}, but the log ends with ${head.lastIndex}`);
   }
   for (const id of listed) {
     if (!chunks.has(id) && !pages.has(id))
