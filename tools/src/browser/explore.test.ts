@@ -108,6 +108,17 @@ describe.skipIf(lacksBrowser())("the explorer", () => {
     await page.locator("h2", { hasText: "State 1" }).waitFor();
   });
 
+  test("says that changed code leads to another state, until the user goes on", async () => {
+    await page.getByRole("button", { name: "counterexample" }).click();
+    await page.locator("h2", { hasText: "State 3" }).waitFor();
+    await page.waitForURL(/state=/);
+    workplace.write("lock.ts", lock("!has[who]").replace("{ has: f", "{ waits: functionOf(names, false), has: f"));
+    const warning = page.getByText("these steps lead to another state");
+    await warning.waitFor();
+    await page.keyboard.press("ArrowLeft");
+    await warning.waitFor({ state: "detached" });
+  });
+
   test("loads changed code, and says which step of the path it no longer allows", async () => {
     await page.getByRole("button", { name: "counterexample" }).click();
     await page.locator("h2", { hasText: "State 3" }).waitFor();

@@ -18,6 +18,15 @@ import { StatePane } from "./state-pane.tsx";
 interface Answer {
   readonly address: Address;
   readonly place: Place;
+  /** The hash of the state that the address led to at first; null if it has not led to one. */
+  readonly due: string | null;
+}
+
+/** An address without a hash gets that of its first answer, and keeps it when the code changes. */
+function answerOf(address: Address, place: Place, last: Answer | null): Answer {
+  const known = address.state ?? (last?.address === address ? last.due : null);
+  const found = place.missing === "" ? (place.state?.hash ?? null) : null;
+  return { address, place, due: known ?? found };
 }
 
 export function App(): VNode {
@@ -51,7 +60,7 @@ export function App(): VNode {
     fetchPlace(address).then(
       (place) => {
         if (!isWanted) return;
-        setAnswer({ address, place });
+        setAnswer((last) => answerOf(address, place, last));
         setFault("");
       },
       (error: unknown) => {
@@ -69,8 +78,7 @@ export function App(): VNode {
     if (answer === null || answer.address.state !== null || answer.place.missing !== "") return;
     // A key may have led elsewhere since the answer was shown.
     if (addressText(readAddress(location.hash)) !== addressText(answer.address)) return;
-    const { hash = null } = answer.place.state ?? {};
-    history.replaceState(null, "", addressText({ ...answer.address, state: hash }));
+    history.replaceState(null, "", addressText({ ...answer.address, state: answer.due }));
   }, [answer]);
 
   const names = useMemo(() => (place?.steps ?? []).map(({ id }) => id), [place]);
@@ -91,7 +99,7 @@ export function App(): VNode {
   if (status === null || place === null) {
     return <p class="waiting">{fault === "" ? "Loading the first state…" : fault}</p>;
   }
-  const due = answer?.address.state ?? null;
+  const due = answer?.due ?? null;
   const isElsewhere = due !== null && place.state !== null && due !== place.state.hash;
   return (
     <>
