@@ -75,6 +75,20 @@ describe.skipIf(lacksBrowser())("the explorer", () => {
     await other.close();
   });
 
+  test("the header fits into the window, whatever the length of its texts", async () => {
+    const other = await browser.newPage();
+    await other.goto(address);
+    await other.getByText("states were searched").waitFor();
+    await other.evaluate(`for (const text of document.querySelectorAll("header h1, header p")) {
+      text.append(" parameter=value,".repeat(6), "long/".repeat(20));
+    }`);
+    for (const width of [1400, 1100, 800, 360]) {
+      await other.setViewportSize({ width, height: 800 });
+      expect(await other.evaluate(`document.querySelector("header").scrollWidth`)).toBeLessThanOrEqual(width);
+    }
+    await other.close();
+  });
+
   test("takes the step that a search finds, and shows a user's text as text", async () => {
     await page.goto(`${address}#`);
     await page.locator("h2", { hasText: "State 1" }).waitFor();
