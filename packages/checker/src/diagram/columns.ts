@@ -17,6 +17,10 @@ function isPlain(text: string): boolean {
   return /^[\u0020-\u02ff→−…]*$/.test(text);
 }
 
+export function graphemesOf(text: string): readonly string[] {
+  return Array.from(graphemes.segment(text), ({ segment }) => segment);
+}
+
 export function columnsOf(text: string): number {
   if (isPlain(text)) return text.length;
   let columns = 0;

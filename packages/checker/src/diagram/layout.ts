@@ -7,6 +7,7 @@ import { arrowPaths } from "./arrows.ts";
 import type { ArrowPath } from "./arrows.ts";
 import { columnsOf, contentText, fitted, fittedContent } from "./columns.ts";
 import type { Card, CardKind, Diagram, Entry, Lane, Span } from "./diagram.ts";
+import { shortNames } from "./short-names.ts";
 import { CHARACTER, HALF, hasSymbol, LINE, PADDING } from "./sizes.ts";
 import { laneWidths } from "./widths.ts";
 
@@ -100,10 +101,14 @@ function placeLanes(
   available: number,
 ): { readonly lanes: readonly PlacedLane[]; readonly width: number } {
   const { widths, gap } = laneWidths(diagram, available - gutter);
+  const names = shortNames(
+    diagram.lanes.map(({ name }) => name),
+    widths.map((width) => Math.round((width - 2 * PADDING) / CHARACTER)),
+  );
   let left = gutter + gap / 2;
   const lanes = diagram.lanes.map((lane, at): PlacedLane => {
     const width = widths[at] ?? 0;
-    const shortName = fitted(lane.name, Math.round((width - 2 * PADDING) / CHARACTER));
+    const shortName = names[at] ?? lane.name;
     const placed = { ...lane, shortName, left, middle: left + width / 2, right: left + width };
     left += width + gap;
     return placed;
