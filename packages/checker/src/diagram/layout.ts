@@ -10,6 +10,7 @@ import type { Card, CardKind, Diagram, Entry, Lane, Span } from "./diagram.ts";
 import { shortNames } from "./short-names.ts";
 import { CHARACTER, HALF, hasSymbol, LINE, PADDING } from "./sizes.ts";
 import { laneWidths } from "./widths.ts";
+import type { Medium } from "./widths.ts";
 
 /** From one step's first line to the next one's, at least. */
 const STEP = 34;
@@ -62,9 +63,9 @@ export interface Layout {
 }
 
 /** @param available the width that the drawing should have; it is wider if its texts could not be read otherwise */
-export function layoutOf(diagram: Diagram, available: number): Layout {
+export function layoutOf(diagram: Diagram, available: number, medium: Medium = "page"): Layout {
   const gutter = GUTTER + (diagram.loop === null ? 0 : LOOP_GUTTER);
-  const { lanes, width } = placeLanes(diagram, gutter, available);
+  const { lanes, width } = placeLanes(diagram, gutter, available, medium);
   const bottoms = lanes.map(() => 0);
   let y = HALF + 4 - STEP;
   const steps = diagram.steps.map(({ cards, band }): PlacedStep => {
@@ -99,8 +100,9 @@ function placeLanes(
   diagram: Diagram,
   gutter: number,
   available: number,
+  medium: Medium,
 ): { readonly lanes: readonly PlacedLane[]; readonly width: number } {
-  const { widths, gap } = laneWidths(diagram, available - gutter);
+  const { widths, gap } = laneWidths(diagram, available - gutter, medium);
   const names = shortNames(
     diagram.lanes.map(({ name }) => name),
     widths.map((width) => Math.round((width - 2 * PADDING) / CHARACTER)),

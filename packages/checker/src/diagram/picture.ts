@@ -15,10 +15,10 @@ const LETTER = 8.6;
 const HEADING_WIDTH_MIN = 480;
 const CODE_LINES_MAX = 12;
 
-/** @param available the width in pixels that it should have */
+/** @param available the width in pixels that it should have; it is wider if a model's values need that */
 export function pictureOf(diagram: Diagram, available: number): string {
   const { finding } = diagram;
-  const layout = layoutOf(diagram, available - 2 * MARGIN);
+  const layout = layoutOf(diagram, available - 2 * MARGIN, "still");
   const inner = Math.max(layout.width, finding === null ? 0 : HEADING_WIDTH_MIN);
   const sentence = wrapped(finding?.sentence ?? "", Math.floor(inner / LETTER));
   const code = (finding?.code?.split("\n") ?? []).slice(0, CODE_LINES_MAX);
