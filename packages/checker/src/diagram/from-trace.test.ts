@@ -8,6 +8,7 @@ import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
+import { traceText } from "../trace/text.ts";
 import { enter, successorsOf } from "../trace/trace.ts";
 import type { Trace, TraceStep } from "../trace/trace.ts";
 import type { Diagram } from "./diagram.ts";
@@ -122,6 +123,20 @@ test("each message has an arrow from its sending to its delivery or loss, and a 
     "1-2 ping {n: 1} 2 6",
     "1-2 ping {n: 1} 2 in flight",
   ]);
+});
+
+test.each(["down", "stopped"])("a message that reaches a node that is %s is shown as lost", (status) => {
+  const crashed = { status, disk: { seen: 0 } };
+  const trace: Trace = [
+    { action: null, state: state(node(0), crashed, [ping]) },
+    { action: { name: "deliver ping", details: ping }, state: state(node(0), crashed, []) },
+  ];
+  const diagram = diagramOf(trace);
+  const title = `deliver ping a -> b {n: 1} (lost: b is ${status})`;
+  expect(cardTexts(diagram)).toEqual(["2 b: lost ping"]);
+  expect(diagram.arrows).toMatchObject([{ arrived: 1, isLost: true }]);
+  expect(diagram.steps[1]?.title).toBe(title);
+  expect(traceText(trace)).toContain(`2. ${title}\n`);
 });
 
 test("a forged message comes straight from the byzantine node, whose line says what it is", () => {

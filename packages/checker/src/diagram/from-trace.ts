@@ -1,7 +1,7 @@
 /** Turns a trace into the data of its drawing. */
 
 import type { StateDescription } from "../engine/system.ts";
-import { actionText, changeLines } from "../trace/text.ts";
+import { changeLines, stepTitle } from "../trace/text.ts";
 import { isArray, isRecord } from "../trace/show.ts";
 import type { Trace } from "../trace/trace.ts";
 import { encode } from "../values/encode.ts";
@@ -25,7 +25,7 @@ export function diagramOf(trace: Trace, claim: Claim | null = null): Diagram {
   const steps = trace.map(({ action, state }, step): DiagramStep => {
     const before = trace[step - 1]?.state ?? null;
     return {
-      title: action === null ? "Initial state" : actionText(action),
+      title: stepTitle(action, before),
       cards: events.cardsOf(step),
       band: events.bandOf(step),
       changes: before === null ? [] : changeLines(before, state),

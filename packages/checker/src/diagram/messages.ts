@@ -1,6 +1,7 @@
 /** Follows messages from the step that sends them to the one that takes them out of the network. */
 
 import type { Plain } from "@quorate/core";
+import { dropText } from "../trace/dropped.ts";
 import { isArray, isRecord } from "../trace/show.ts";
 import type { Trace } from "../trace/trace.ts";
 import { encode } from "../values/encode.ts";
@@ -18,6 +19,13 @@ interface InFlight extends Envelope {
   readonly sent: number;
 }
 
+/** The first word of a step's action. A delivery that drops its message is drawn as a loss. */
+export function verbAt(trace: Trace, step: number): string {
+  const action = trace[step]?.action ?? null;
+  if (action === null) return "";
+  return dropText(action, trace[step - 1]?.state ?? null) === "" ? action.name.split(" ", 1).join() : "lose";
+}
+
 /** @param laneOf the lane of a node */
 export function arrowsOf(trace: Trace, laneOf: (node: string) => number): readonly Arrow[] {
   const arrows: Arrow[] = [];
@@ -32,7 +40,7 @@ export function arrowsOf(trace: Trace, laneOf: (node: string) => number): readon
     if (at >= 0) add(flying.splice(at, 1)[0], arrived, how);
   };
   for (const [step, { action, state }] of trace.entries()) {
-    const kind = action?.name.split(" ", 1).join() ?? "";
+    const kind = verbAt(trace, step);
     const taken = envelopeOf(action?.details);
     const at = taken === null ? -1 : indexOf(flying, encode(taken));
     if (kind === "deliver") end(at, step, {});

@@ -6,7 +6,7 @@ import { isArray, isRecord } from "../trace/show.ts";
 import type { Trace } from "../trace/trace.ts";
 import { encode } from "../values/encode.ts";
 import type { Arrow, Card, CardKind, Entry, Lane, Span } from "./diagram.ts";
-import { arrowsOf } from "./messages.ts";
+import { arrowsOf, verbAt } from "./messages.ts";
 import { changedFields, contentOf, shortText } from "./values.ts";
 import type { Fields } from "./values.ts";
 
@@ -53,7 +53,7 @@ export function clusterEvents(trace: Trace): Events {
       const node = nodeOf(action);
       if (node === null || laneOf(node) < 0) return [];
       const before = recordOf(stateAt(step - 1)["nodes"])[node];
-      return [cardOf(action, laneOf(node), before, recordOf(stateAt(step)["nodes"])[node])];
+      return [cardOf(verbAt(trace, step), action, laneOf(node), before, recordOf(stateAt(step)["nodes"])[node])];
     },
     bandOf: (step) => bandText(trace[step]?.action ?? null, nodes),
     lastState: () =>
@@ -94,8 +94,14 @@ function nodeOf({ details }: ActionDescription): string | null {
   return typeof to === "string" ? to : null;
 }
 
-function cardOf(action: ActionDescription, lane: number, before: Plain | undefined, after: Plain | undefined): Card {
-  const [verb = "", ...rest] = action.name.split(" ");
+function cardOf(
+  verb: string,
+  action: ActionDescription,
+  lane: number,
+  before: Plain | undefined,
+  after: Plain | undefined,
+): Card {
+  const [, ...rest] = action.name.split(" ");
   const subject = rest.join(" ");
   const { message, request } = action.details;
   const card = (kind: CardKind, title: string, content: readonly Entry[], lines: readonly Entry[]): Card => ({

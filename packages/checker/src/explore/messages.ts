@@ -17,6 +17,8 @@ export interface ActionView {
   readonly name: string;
   readonly place: string;
   readonly content: string;
+  /** Why the message is lost, if the action is a delivery to a node that has crashed. */
+  readonly drop?: string;
 }
 
 /** The properties that a state or the step to it breaks, and the `sometimes` properties that hold in the state. */

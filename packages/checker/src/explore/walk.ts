@@ -4,11 +4,12 @@ import { errorText } from "@quorate/core/words";
 import { diagramOf } from "../diagram/from-trace.ts";
 import type { Diagram } from "../diagram/diagram.ts";
 import type { ActionDescription, StateDescription, System } from "../engine/system.ts";
+import { dropText } from "../trace/dropped.ts";
 import { actionParts, changeLines, initialLines } from "../trace/text.ts";
 import { collected, enter } from "../trace/trace.ts";
 import type { Successor, Trace } from "../trace/trace.ts";
 import { encode } from "../values/encode.ts";
-import type { ChangeLine, Marks, NextStep, PathStep, Place, PlaceRequest } from "./messages.ts";
+import type { ActionView, ChangeLine, Marks, NextStep, PathStep, Place, PlaceRequest } from "./messages.ts";
 import { sectionsOf } from "./sections.ts";
 import { marksOf, standingsOf } from "./standings.ts";
 import { actionIn, distinctNames, hashOf, stepName } from "./step-names.ts";
@@ -170,7 +171,7 @@ export class Walk {
   /** @param isPreviewed whether to compute what the step would change */
   #nextStep(here: Stop | null, option: Option, isPreviewed: boolean): NextStep {
     const { id, found } = option;
-    const action = option.action === null ? null : actionParts(option.action);
+    const action = actionViewOf(option.action, here);
     if (!isPreviewed) return { id, action, breaks: [], meets: [], changes: [], changesCount: null };
     const marks = newsOf(marksOf(this.#system, here?.found ?? null, found), here);
     const lines = linesOf(here?.state ?? null, this.#system.describeState(found));
@@ -182,7 +183,13 @@ export class Walk {
 }
 
 function pathStepOf({ id, action, ...marks }: Stop, before: Stop | null): PathStep {
-  return { id, action: action === null ? null : actionParts(action), ...newsOf(marks, before) };
+  return { id, action: actionViewOf(action, before), ...newsOf(marks, before) };
+}
+
+function actionViewOf(action: ActionDescription | null, before: Stop | null): ActionView | null {
+  if (action === null) return null;
+  const drop = dropText(action, before?.state ?? null);
+  return { ...actionParts(action), ...(drop === "" ? {} : { drop }) };
 }
 
 /** The verdicts that a step changes: the others were the same before it. */

@@ -2,6 +2,7 @@ import type { Plain } from "@quorate/core";
 import type { ActionDescription, StateDescription } from "../engine/system.ts";
 import { differences } from "./differences.ts";
 import type { Difference } from "./differences.ts";
+import { dropText } from "./dropped.ts";
 import { isRecord, show } from "./show.ts";
 import type { Trace, TraceStep } from "./trace.ts";
 
@@ -13,9 +14,15 @@ export function traceText(trace: Trace): string {
 /** One step of a trace. A whole trace may be longer than a string can be. */
 export function stepText(trace: Trace, index: number): string {
   const { action, state } = trace[index] as TraceStep;
-  const before = trace[index - 1]?.state;
-  const title = `${index + 1}. ${action === null ? "Initial state" : actionText(action)}`;
-  return `${title}\n${changesText(before ?? null, state)}`;
+  const before = trace[index - 1]?.state ?? null;
+  return `${index + 1}. ${stepTitle(action, before)}\n${changesText(before, state)}`;
+}
+
+/** A step's action, with a remark if it drops a message. */
+export function stepTitle(action: ActionDescription | null, before: StateDescription | null): string {
+  if (action === null) return "Initial state";
+  const drop = dropText(action, before);
+  return drop === "" ? actionText(action) : `${actionText(action)} (${drop})`;
 }
 
 /** The changes from one state to another, or the whole state if there is none before it. */
