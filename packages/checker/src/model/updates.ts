@@ -38,12 +38,15 @@ export class Updates {
   checked(next: Next<Variables>): readonly PlainUpdate[] {
     if (next === undefined) return [];
     const isGiven = (part: object): boolean => this.#recorder.isGiven(part);
-    const updates = Array.isArray(next) ? (next as readonly Update<Variables>[]) : [next as Update<Variables>];
+    const updates = Array.isArray(next)
+      ? (next as readonly Update<Variables>[]).map(checkedItem)
+      : [checkedRecord(next as Update<Variables>, "", "undefined, an update or a list of updates")];
     return updates.map((update) =>
       Object.fromEntries(
-        Object.entries(checkedRecord(update, "", "undefined, an update or a list of updates")).map(
-          ([name, change]): [string, unknown] => [name, this.#plainChange(name, withoutViews(change, isGiven))],
-        ),
+        Object.entries(update).map(([name, change]): [string, unknown] => [
+          name,
+          this.#plainChange(name, withoutViews(change, isGiven)),
+        ]),
       ),
     );
   }
@@ -107,6 +110,12 @@ export class Updates {
   #element(variable: string, item: Plain): number {
     return this.#layout.elements.intern({ variable, item });
   }
+}
+
+/** One of an action's several updates. Unlike the whole result, it may not be undefined. */
+function checkedItem(update: Update<Variables> | undefined, index: number): Update<Variables> {
+  if (update !== undefined) return checkedRecord(update, ` at index ${index} of a list`, "an update");
+  throw new TypeError(`it returned a list with undefined at index ${index}. Leave out the items that are not updates`);
 }
 
 export function ascending(ids: readonly number[]): readonly number[] {
