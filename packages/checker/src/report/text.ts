@@ -162,8 +162,9 @@ function placesOf(cause: unknown): readonly string[] {
   return theirs.slice(0, PLACES_MAX);
 }
 
-/** Prints each action's counts. */
-export function reportActions(console: Console, { actions }: RunResult): void {
+/** Prints each action's counts. Only a complete search shows that an action is never enabled. */
+export function reportActions(console: Console, result: RunResult): void {
+  const { actions } = result;
   const rows = actions.map(({ name, taken, found }) => [name, count(taken), count(found), count(taken - found)]);
   if (rows.length === 0) return;
   const header = ["action", "taken", "new states", "known states"];
@@ -176,7 +177,7 @@ export function reportActions(console: Console, { actions }: RunResult): void {
       .join("  ");
   console.report(console.colors.dim(`  ${line(header)}`));
   for (const [index, row] of rows.entries()) {
-    const never = actions[index]?.taken === 0;
+    const never = actions[index]?.taken === 0 && isComplete(result);
     console.report(`  ${never ? console.colors.yellow(`${line(row)}  never enabled`) : line(row)}`);
   }
 }

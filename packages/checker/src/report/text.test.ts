@@ -1,0 +1,29 @@
+import { expect, test } from "vitest";
+import { model, value } from "../model/model.ts";
+import { run } from "../run.ts";
+import { collected } from "./console.ts";
+import { reportActions } from "./text.ts";
+
+function fail(): never {
+  throw new Error("no step");
+}
+
+test.each<[string, boolean, () => { readonly n: number } | undefined]>([
+  ["is complete", true, () => undefined],
+  ["ends with an error", false, fail],
+  ["ends at a violation", false, () => ({ n: 1 })],
+])("if the search %s, the mark `never enabled` is there: %s", async (_, isMarked, first) => {
+  const result = await run(
+    model(
+      { n: value<number>(0) },
+      {
+        actions: (action) => ({ first: action(first), second: action(({ n }) => (n === 1 ? { n: 2 } : undefined)) }),
+        always: { isZero: ({ n }) => n === 0 },
+        deadlock: "allowed",
+      },
+    ),
+  );
+  const text = collected((console) => reportActions(console, result)).join("\n");
+  expect(text).toContain("second");
+  expect(text.includes("never enabled")).toBe(isMarked);
+});
