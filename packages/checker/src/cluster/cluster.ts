@@ -10,6 +10,7 @@ import { STRENGTHS } from "../liveness/tasks.ts";
 import type { Strength } from "../liveness/tasks.ts";
 import { didYouMean } from "@quorate/core/words";
 import { checkNodes } from "./check-nodes.ts";
+import { checkSynchrony } from "./check-synchrony.ts";
 import { checkSymmetry } from "../symmetry/declaration.ts";
 import { checkValencyOfCluster } from "../valency/claim.ts";
 import type { Symmetry } from "../symmetry/declaration.ts";
@@ -330,13 +331,14 @@ export function cluster<
   checkOptions(options, "cluster(...)");
   checkNodes(options as unknown as Cluster["options"]);
   checkLinks(options as unknown as Cluster["options"]);
+  checkSynchrony(options as unknown as Cluster["options"]);
   checkValencyOfCluster(options as unknown as Cluster["options"]);
   return { kind: "cluster", options: options as unknown as Cluster["options"] };
 }
 
-/** @throws TypeError if cut links are not between nodes, or if the cluster can't become synchronous */
+/** @throws TypeError if cut links are not between nodes */
 function checkLinks(options: Cluster["options"]): void {
-  const { nodes, network = {}, faults = {}, synchrony } = options;
+  const { nodes, network = {}, faults = {} } = options;
   const names = Object.keys(nodes);
   for (const option of ["byzantine", "mayCrash"] as const) {
     const unknown = faults[option]?.find((name) => !names.includes(name));
@@ -352,17 +354,6 @@ function checkLinks(options: Cluster["options"]): void {
     const fault = faultOfPair(pair, names);
     if (fault !== null) throw new TypeError(`network.cut has ${fault} There are ${names.join(", ")}`);
   }
-  if (synchrony === undefined) return;
-  if (synchrony.timers === undefined) throw new TypeError("synchrony lacks timers, the length of each by its name");
-  // Otherwise messages that change nothing would never be gone, and no timer could fire.
-  if (network.order !== "fifo")
-    throw new TypeError('synchrony needs links that keep the order: network: { order: "fifo" }');
-  if (synchrony.since !== "start") return;
-  const { loss, duplication } = networkOf(options);
-  if (loss === 0 && duplication === 0 && (faults.partitions ?? 0) === 0) return;
-  throw new TypeError(
-    'with synchrony.since "start" the network has no faults: leave out loss, duplication and partitions',
-  );
 }
 
 /** The fault in a pair of nodes, as a sentence's end; null if there is none. */

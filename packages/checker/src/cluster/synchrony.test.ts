@@ -208,7 +208,12 @@ test.each<[string, Options, string]>([
   [
     "with losses since the start",
     { network: { order: "fifo", loss: 1 }, synchrony: { timers: {}, since: "start" } },
-    "the network has no faults: leave out loss, duplication and partitions",
+    "the network has no faults: leave out network.loss",
+  ],
+  [
+    "with fair-loss links since the start",
+    { network: { order: "fifo", links: "fair-loss", duplication: 0 }, synchrony: { timers: {}, since: "start" } },
+    'the network has no faults: leave out network.links "fair-loss"',
   ],
   ["without order", { network: { order: "none" } }, "synchrony needs links that keep the order"],
   ["without lengths", { synchrony: {} as never }, "synchrony lacks timers"],
