@@ -157,6 +157,16 @@ describe.skipIf(lacksBrowser())("the explorer", () => {
     await page.locator(".broken", { hasText: "isExclusive does not hold here" }).waitFor();
   });
 
+  test("draws the loop of a run without an end, on that path only", async () => {
+    const properties = `eventually: { isNever: () => false }, fairness: { take: "weak", release: "weak" },`;
+    workplace.write("lock.ts", lock("!has[who]").replace(/always: .*/, properties));
+    await page.locator(".properties li", { hasText: "isNever" }).getByRole("button").click();
+    const loop = page.locator("text.loop", { hasText: "back to state 1" });
+    await loop.waitFor();
+    await page.locator(".steps button").first().click();
+    await loop.waitFor({ state: "detached" });
+  });
+
   test("ends on Ctrl-C", async () => {
     command.kill("SIGINT");
     expect(await once(command, "exit")).toEqual([0, null]);

@@ -33,7 +33,7 @@ export function diagramOf(trace: Trace, claim: Claim | null = null): Diagram {
     };
   });
   const { lanes, arrows, spans } = events;
-  return { lanes, steps, arrows, spans, finding: findingOf(claim, events), loop: loopOf(trace, claim) };
+  return { lanes, steps, arrows, spans, finding: findingOf(claim, events), loop: loopOf(trace, claim?.loop) };
 }
 
 /** A model may have variables with the names of a cluster's parts, but not with their content. */
@@ -49,9 +49,12 @@ function findingOf(claim: Claim | null, events: Events): Finding | null {
   return { ...finding, state: claim.label === null ? [] : events.lastState() };
 }
 
-/** The state that the last one repeats. A run that ends in its last state has none. */
-function loopOf(trace: Trace, claim: Claim | null): number | null {
-  const next = claim?.loop ?? trace.length;
+/**
+ * The state that the last one repeats. A run that ends in its last state has none.
+ *
+ * @param next see `loop` of `RunEnding`
+ */
+export function loopOf(trace: Trace, next: number = trace.length): number | null {
   return next < trace.length - 1 ? next - 1 : null;
 }
 

@@ -123,6 +123,8 @@ export interface Finding {
   readonly text: string;
   /** The path to the witness or the counterexample, if there is one. */
   readonly steps: readonly string[] | null;
+  /** If the counterexample goes on without an end: the index of its last state, and of the state that this one repeats. */
+  readonly loop?: { readonly from: number; readonly to: number };
 }
 
 /** The search for witnesses and counterexamples. */

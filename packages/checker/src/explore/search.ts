@@ -1,6 +1,7 @@
 /** Searches the state space for a witness or a counterexample of each property, while the user walks through it. */
 
 import { findAllViolations } from "../all-violations.ts";
+import { loopOf } from "../diagram/from-trace.ts";
 import type { PropertyKind } from "../properties.ts";
 import { REASON, unreachedText, violationText } from "../report/text.ts";
 import { open } from "../run.ts";
@@ -84,8 +85,9 @@ function endOf({ limit, queued }: RunResult): string {
 }
 
 function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean, isConstrained: boolean): Finding {
-  const { kind, isOfNode, name, verdict, trace } = property;
+  const { kind, isOfNode, name, verdict, trace, ending } = property;
   const steps = trace === null ? null : walk.stepsOf(trace);
+  const to = loopOf(trace ?? [], ending?.loop);
   return {
     kind,
     ...(isOfNode === undefined ? {} : { isOfNode }),
@@ -93,6 +95,7 @@ function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean, isC
     verdict,
     text: textOf(property, isRunning, isConstrained),
     steps,
+    ...(trace === null || to === null ? {} : { loop: { from: trace.length - 1, to } }),
   };
 }
 

@@ -8,7 +8,7 @@ import type { Address } from "./address.ts";
 import { Header } from "./header.tsx";
 import { useKeys } from "./keys.ts";
 import { NextSteps } from "./next-steps.tsx";
-import { Notices } from "./notices.tsx";
+import { Notices, violationOn } from "./notices.tsx";
 import { PathDrawing } from "./path-drawing.tsx";
 import { Properties } from "./properties.tsx";
 import { fetchPlace, followStatus } from "./server.ts";
@@ -101,6 +101,8 @@ export function App(): VNode {
   }
   const due = answer?.due ?? null;
   const isElsewhere = due !== null && place.state !== null && due !== place.state.hash;
+  const path = names.filter((name) => name !== "");
+  const { loop } = violationOn(path, status.search) ?? {};
   return (
     <>
       <Header status={status} address={location.hash} />
@@ -110,13 +112,14 @@ export function App(): VNode {
         fault={fault}
         missing={place.missing}
         isElsewhere={isElsewhere && place.missing === ""}
-        path={names.filter((name) => name !== "")}
+        path={path}
         broken={(place.state?.standings ?? []).filter(({ mark }) => mark === "bad").map(({ name }) => name)}
         onJump={go}
       />
       <Properties standings={place.state?.standings ?? []} search={status.search} onJump={go} />
       <main>
-        <PathDrawing place={place} onShow={show} />
+        {/* A counterexample's path may end before its loop does, if not all of its steps can be walked. */}
+        <PathDrawing place={place} loop={loop?.from === names.length - 1 ? loop.to : null} onShow={show} />
         <StatePane place={place} />
         <NextSteps
           place={place}

@@ -17,7 +17,7 @@ interface Props {
 }
 
 /** The violation that this path leads to, if the search has found it. */
-function violationOn(path: readonly string[], { findings }: SearchView): Finding | undefined {
+export function violationOn(path: readonly string[], { findings }: SearchView): Finding | undefined {
   const isHere = ({ steps }: Finding): boolean =>
     steps !== null && steps.length === path.length && steps.every((step, index) => step === path[index]);
   return findings.find((finding) => finding.verdict === "violated" && isHere(finding));

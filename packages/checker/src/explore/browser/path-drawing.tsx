@@ -9,6 +9,8 @@ import { reveal } from "./reveal.ts";
 
 interface Props {
   readonly place: Place;
+  /** See `Diagram`. */
+  readonly loop: number | null;
   readonly onShow: (at: number) => void;
 }
 
@@ -30,7 +32,7 @@ function mark(drawing: Element, at: number, steps: readonly PathStep[]): void {
   }
 }
 
-export function PathDrawing({ place: { diagram, steps, at }, onShow }: Props): VNode {
+export function PathDrawing({ place: { diagram, steps, at }, loop, onShow }: Props): VNode {
   const [width, setWidth] = useState(0);
   const view = useRef<HTMLElement>(null);
   const drawing = useRef<HTMLDivElement>(null);
@@ -46,9 +48,9 @@ export function PathDrawing({ place: { diagram, steps, at }, onShow }: Props): V
 
   // The markup comes from `element` of the drawing's own code, which escapes all texts.
   const [names, body] = useMemo(() => {
-    const layout = layoutOf(diagram, width);
+    const layout = layoutOf({ ...diagram, loop }, width);
     return [drawHeader(layout).text, drawBody(layout, null).text];
-  }, [diagram, width]);
+  }, [diagram, loop, width]);
 
   useLayoutEffect(() => {
     if (drawing.current === null) return;
