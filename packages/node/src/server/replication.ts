@@ -33,7 +33,6 @@ import type { StoreState } from "../store/state.ts";
 import type { ClientCommand, Member, MemberId, StoreCommand, StoreResult } from "../store/types.ts";
 import { Applier } from "./applier.ts";
 import type { ReplicaOutput } from "./applier.ts";
-import { Backoff } from "./backoff.ts";
 import { addressed, commandIn } from "./command-origin.ts";
 import type { AddressedMachine } from "./command-origin.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
@@ -41,7 +40,6 @@ import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
 import { Inbox } from "./inbox.ts";
 import { addressesIn } from "./logged-members.ts";
-import { LongCopies } from "./long-copies.ts";
 import { Outbox } from "./outbox.ts";
 import { isUpkeep, Overload } from "./overload.ts";
 import { once } from "./session-machine.ts";
@@ -65,9 +63,6 @@ const LOT_BYTES = 2 * 1024 * 1024;
 /** A leader may have little memory, and has to hold this much for each of the other members. */
 const UNANSWERED_BYTES = 4 * LOT_BYTES;
 
-/** A long message is sent again after so many election timeouts at the earliest, unless a loss is reported. */
-const COPY_AFTER = 6;
-
 /** A protocol writes hardly any entries of its own in a row. */
 const OWN_ENTRIES_MAX = 64;
 
@@ -80,8 +75,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #applier: Applier<AddressedStore>;
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
-  readonly #copies: LongCopies;
-  readonly #backoff: Backoff;
   readonly #inbox: Inbox<S>;
   readonly #overload: Overload<S>;
   readonly #outbox: Outbox<S["message"]>;
@@ -132,8 +125,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // So every other heartbeat is answered at least.
     this.#repeated = new RepeatedAnswers(repeats, setup.heartbeatMs / 2, clock);
     const { electionMs } = setup;
-    this.#copies = new LongCopies(COPY_AFTER * electionMs, clock);
-    this.#backoff = new Backoff(setup);
     this.#saver = new StateSaver({
       storage,
       limits: options.compaction,
@@ -224,7 +215,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       },
       onFailure,
       timers: runnable.timers(setup),
-      extraMs: (timer) => this.#extraMs(timer),
       hungAfterMs: setup.electionMs,
       pauseMs: setup.electionMs / 2,
       clock,
@@ -279,7 +269,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   receive(from: NodeId, message: Plain): boolean {
-    this.#backoff.onHeard();
     return this.#inbox.receive(from, message);
   }
 
@@ -288,7 +277,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // Some protocols send messages to their own node, and rely on them like on all others.
     if (to === setup.self) return this.#shell.receive(to, message);
     if (this.#repeated.includes(to, message)) return;
-    if (runnable.ballots?.isRepeated(message) === true && this.#copies.includes(to, message)) return;
     if (runnable.isInOrder(message)) this.#outbox.send(to, message);
     else this.#send(to, message);
   }
@@ -300,14 +288,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       return sentChunk(chunk, readsEncodedPages(to));
     });
     send(to, sent);
-  }
-
-  #extraMs(timer: S["timer"]): number {
-    const { runnable, clock } = this.#options;
-    if (timer !== runnable.ballots?.timer) return 0;
-    const state = stateOf(this.#shell.state);
-    const { commitIndex } = runnable.view(this.#config, state);
-    return this.#backoff.extraMs(clock.now(), runnable.ballots.highest(state), commitIndex);
   }
 
   transferLeadership(to: NodeId): boolean {
@@ -340,7 +320,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   reportLoss(to: NodeId): void {
     this.#repeated.forget();
-    this.#copies.forget(to);
     this.#request(this.#options.runnable.reportLoss(to));
   }
 

@@ -45,8 +45,6 @@ export type ShellOptions<S extends Signature> = {
   /** Called when a step has thrown or the disk has failed. The shell has then stopped. */
   readonly onFailure: (error: unknown) => void;
   readonly timers: TimerLengths<S["timer"]>;
-  /** How much longer than usual a timer should run if it is set now. */
-  readonly extraMs?: (timer: S["timer"]) => number;
   readonly hungAfterMs: number;
   /** A turn that is this late counts as a pause. */
   readonly pauseMs: number;
@@ -77,7 +75,7 @@ export class Shell<S extends Signature> {
   constructor({ durable, ...options }: ShellOptions<S>) {
     // The initial durable state is not stored here, so that its replaced parts can be removed from memory and disk.
     this.#options = options;
-    this.#timers = new Timers(options.timers, options.random, options.extraMs);
+    this.#timers = new Timers(options.timers, options.random);
     this.#begun = options.protocol.start(options.config, durable);
     this.#state = { durable, volatile: this.#begun.state.volatile };
   }

@@ -23,18 +23,15 @@ export type TimerLengths<T extends string> = { readonly [timer in T]: TimerLengt
 export class Timers<T extends string> {
   readonly #lengths: TimerLengths<T>;
   readonly #random: () => number;
-  readonly #extraMs: (timer: T) => number;
   readonly #due = new Map<T, number>();
   /** When a counting timer that has just fired was due: its next time is computed from that. */
   readonly #fired = new Map<T, number>();
   /** The timers that were restarted after a pause, until the protocol sets them again. */
   readonly #restarted = new Set<T>();
 
-  /** A timer that is set runs one to two times its `extraMs` longer. */
-  constructor(lengths: TimerLengths<T>, random: () => number, extraMs: (timer: T) => number = () => 0) {
+  constructor(lengths: TimerLengths<T>, random: () => number) {
     this.#lengths = lengths;
     this.#random = random;
-    this.#extraMs = extraMs;
   }
 
   set(timer: T, now: number): void {
@@ -44,8 +41,7 @@ export class Timers<T extends string> {
 
   #start(timer: T, now: number): void {
     const { minMs, maxMs, counts } = this.#lengths[timer];
-    const extraMs = this.#extraMs(timer);
-    const length = minMs + extraMs + this.#random() * (maxMs - minMs + extraMs);
+    const length = minMs + this.#random() * (maxMs - minMs);
     const from = counts === null ? now : Math.max(this.#fired.get(timer) ?? now, now - counts.missedMax * length);
     this.#fired.delete(timer);
     this.#due.set(timer, from + length);

@@ -5,7 +5,7 @@
  */
 
 import { includes } from "../../client.ts";
-import type { EtcdClient, Keys, Seen, Version } from "../../client.ts";
+import type { EtcdClient, Keys, Seen, Version, WatchResponse } from "../../client.ts";
 import { firstDifference } from "../../judges.ts";
 import type { Written } from "../../judges.ts";
 import { eventually } from "../../stage.ts";
@@ -24,7 +24,13 @@ const REST_MS = { write: 30, list: 400, watch: 600 };
 const WATCHED = { revisions: 200, ms: 400 };
 
 /** What a watcher of `keys` was told from the revision `from` on. `name` is that of the member. */
-type Replay = { readonly name: string; readonly keys: Keys; readonly from: number; readonly seen: readonly Seen[] };
+type Replay = {
+  readonly name: string;
+  readonly keys: Keys;
+  readonly from: number;
+  readonly seen: Seen[]; /** The member has said that nothing is missing up to this revision. */
+  through: number;
+};
 
 export class ManyKeys implements Workload {
   readonly #site: Site;
@@ -95,8 +101,8 @@ export class ManyKeys implements Workload {
       const error = errorOf(read, content, "the client had written");
       if (error !== null) wrong.push(`at ${read.name}, ${error}`);
     });
-    for (const { name, keys, from, seen } of this.#replays) {
-      const last = seen.at(-1)?.revision ?? 0;
+    for (const { name, keys, from, seen, through } of this.#replays) {
+      const last = Math.max(through, seen.at(-1)?.revision ?? 0);
       const due = changes.filter(({ key, revision }) => revision >= from && revision <= last && includes(keys, key));
       const difference = firstDifference(seen, due);
       if (difference !== null)
@@ -127,11 +133,15 @@ export class ManyKeys implements Workload {
     const client = connections.to(name);
     const keys = folderOf(random, random.integer(1, 2));
     const from = Math.max(timeline.compacted + 1, timeline.latest - random.integer(0, WATCHED.revisions));
-    const seen: Seen[] = [];
-    this.#replays.push({ name, keys, from, seen });
+    const replay: Replay = { name, keys, from, seen: [], through: 0 };
+    this.#replays.push(replay);
+    const onResponse = ({ events, progress }: WatchResponse): void => {
+      for (const event of events) replay.seen.push(event);
+      if (events.length === 0) replay.through = Math.max(replay.through, progress);
+    };
     await new Promise<void>((resolve, reject) => {
       const onEnd = (why: string): void => reject(new Error(why));
-      const watch = client.watch(keys, from, ({ events }) => events.forEach((event) => seen.push(event)), onEnd);
+      const watch = client.watch(keys, from, onResponse, onEnd);
       setTimeout(() => {
         resolve();
         watch.stop();
