@@ -93,6 +93,7 @@ export function openMember<S extends Signature>(
           else dropped.noteUnsent(to);
         },
         readsEncodedPages: (of) => peers.hasFeature(of, ENCODED_PAGES),
+        lines: peers,
         forward,
         requestTimeoutMs,
         pendingMax: PENDING_MAX,

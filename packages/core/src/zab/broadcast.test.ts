@@ -110,6 +110,11 @@ describe("phase 3, broadcast", () => {
       expect(run(false, ...inputs).slice(0, 5)).toEqual([usual, usual, usual, ["leader"], ["looking", "vote"]]);
     });
 
+    test("the answer of one follower says nothing about another", () => {
+      const ofA = from(nodeId("a"), 3, { type: "ackEpoch", currentEpoch: 0, index: 0, indexEpoch: 0 });
+      expect(run(true, ofA, HEARTBEAT, ofA, HEARTBEAT).at(-1)).toEqual(late);
+    });
+
     test("that answer confirms no read, and without it the leader gives up as usual", () => {
       expect(run(true, request({ type: "read", id: "r" }), ackEpoch())).toEqual([usual, ["leader"]]);
       expect(run(true, HEARTBEAT, HEARTBEAT, HEARTBEAT, HEARTBEAT).at(-1)).toEqual(["looking", "vote"]);

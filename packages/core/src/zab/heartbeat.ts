@@ -39,8 +39,8 @@ function discoverOn(config: Config, state: ZabState, role: Discovering): ZabStep
 }
 
 /**
- * Also offers the epoch to nodes that have not accepted it, and with `repeatsEpoch` to those that are late. A leader without answers from a quorum for long gives up: the others
- * may hear from it, and would otherwise never look for another one.
+ * Also offers the epoch to nodes that have not accepted it, and with `repeatsEpoch` to those that are late. A leader
+ * without answers from a quorum for long gives up: the others may hear from it, and would otherwise never look for another one.
  */
 function leadOn(config: Config, state: ZabState, leader: Leader): ZabStep {
   const { silentHeartbeats } = config;

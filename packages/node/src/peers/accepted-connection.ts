@@ -8,6 +8,7 @@ import type { TlsIdentity } from "../security/tls.ts";
 import { FrameError, frameOf } from "./frames.ts";
 import type { Frame } from "./frames.ts";
 import { FrameDecoder, VersionError } from "./frame-decoder.ts";
+import { FrameTimes } from "./frame-times.ts";
 import type { PeerLimits, PeersOptions } from "./types.ts";
 import { PREFACE, readHello, readMessage, readNumbered, refusal, shortened, WIRE_VERSION } from "./handshake.ts";
 import type { Hello, Refusal } from "./handshake.ts";
@@ -44,8 +45,10 @@ export class AcceptedConnection {
   readonly #socket: Socket;
   readonly #options: AcceptedConnectionOptions;
   readonly #incoming = new FrameDecoder();
+  readonly #times: FrameTimes;
   #hello: Hello | null = null;
   #isDone = false;
+  #frames = 0;
   #asks = 0;
   #isHeard = true;
   /** Whether the other side has been sent anything since the last tick. */
@@ -58,6 +61,7 @@ export class AcceptedConnection {
   constructor(socket: Socket, options: AcceptedConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
+    this.#times = new FrameTimes(options.limits.pingMs);
     const { handshakeMs } = options.limits;
     this.#deadline = setTimeout(() => {
       this.#end(`no hello within ${handshakeMs} ms`);
@@ -65,7 +69,9 @@ export class AcceptedConnection {
     socket.on("data", (piece: Buffer) => {
       this.#isHeard = true;
       const begun = performance.now();
+      const before = this.#frames;
       this.#onPiece(piece);
+      this.#times.onPiece(begun, this.#frames > before, this.#incoming.isInFrame);
       this.#spentMs += performance.now() - begun;
       if (this.#spentMs >= SLICE_MS) this.#endSlice();
     });
@@ -84,6 +90,11 @@ export class AcceptedConnection {
 
   get hello(): Hello | null {
     return this.#hello;
+  }
+
+  /** See `Peers`. */
+  get receivingMs(): number {
+    return this.#hello?.type === "member" ? this.#times.longestMs(performance.now()) : 0;
   }
 
   /** Closes a connection that is no longer needed, without a warning. */
@@ -126,6 +137,7 @@ export class AcceptedConnection {
     try {
       for (const frame of this.#incoming.read(piece, bytesMax)) {
         if (this.#isDone) return;
+        this.#frames += 1;
         this.#onFrame(frame);
       }
     } catch (error) {

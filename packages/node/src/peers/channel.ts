@@ -4,9 +4,10 @@
  */
 
 import type { Plain } from "@quorate/core";
-import type { TlsIdentity } from "../security/tls.ts";
+import { Arrivals } from "./arrivals.ts";
 import { Asks } from "./asks.ts";
 import { ChannelLog } from "./channel-log.ts";
+import type { ChannelOptions } from "./channel-options.ts";
 import { dial } from "./dial.ts";
 import type { Dialled } from "./dial.ts";
 import { FrameError, frameOf } from "./frames.ts";
@@ -14,26 +15,8 @@ import type { Frame } from "./frames.ts";
 import { Pings } from "./pings.ts";
 import { SendQueue, writeTogether } from "./queue.ts";
 import { PeerError } from "./types.ts";
-import type { PeerIntroduction, PeerLimits, PeerLog, PeerStatus, Removal } from "./types.ts";
+import type { PeerStatus } from "./types.ts";
 import { readFailure, readMessage, readNumbered } from "./handshake.ts";
-import type { Hello } from "./handshake.ts";
-
-export type ChannelOptions = {
-  readonly hello: Hello;
-  readonly urls: readonly string[];
-  /** Called for each connection, since certificates are renewed. */
-  readonly tls: () => TlsIdentity | null;
-  readonly limits: PeerLimits;
-  readonly log: PeerLog;
-  readonly introduction: PeerIntroduction | null;
-  /** Whether another connection to the same peer is open. Then this one will be soon, and as much may wait for it as afterwards. */
-  isPeerReached?(): boolean;
-  onChange(isConnected: boolean): void;
-  /** Called when messages may have been lost, and new ones can be sent again. */
-  onLoss?(): void;
-  /** Called when the other side reports that this member was removed. */
-  onRemoved(removal: Removal): void;
-};
 
 type State =
   | { readonly type: "idle" }
@@ -53,6 +36,7 @@ export class Channel {
   readonly #options: ChannelOptions;
   readonly #queue = new SendQueue();
   readonly #asks = new Asks();
+  readonly #arrivals = new Arrivals();
   readonly #log: ChannelLog;
   #state: State = { type: "idle" };
   #urls: readonly string[];
@@ -158,6 +142,14 @@ export class Channel {
     if (isQueued) this.#sent += 1;
     else this.#drop();
     return isQueued;
+  }
+
+  /** Resolves when all frames that were queued so far have arrived, or are lost. */
+  arrived(): Promise<void> {
+    if (this.#state.type !== "open" && this.#state.type !== "connecting") return Promise.resolve();
+    const arrived = this.#arrivals.add();
+    this.#pings?.pingNow();
+    return arrived;
   }
 
   /** @throws PeerError (by rejection) */
@@ -297,13 +289,18 @@ export class Channel {
     this.#pings = new Pings({
       limits: this.#options.limits,
       send: () => {
+        this.#arrivals.onPing();
         this.#queue.push({ frame: PING, number: null });
         this.#flushSoon();
       },
-      onRoundTrip: (ms) => (this.#rttMs = ms),
+      onRoundTrip: (ms) => {
+        this.#rttMs = ms;
+        this.#arrivals.onPong();
+      },
       onSilent: (intervals) => dialled.fail(new PeerError("closed", `no answer to ${intervals} pings`)),
       onCleared: () => this.#flushSoon(),
     });
+    if (this.#arrivals.needsPing) this.#pings.pingNow();
     this.#options.onChange(true);
     this.#flush();
   }
@@ -314,6 +311,7 @@ export class Channel {
       case "pong":
         // Other pongs are only signs of life.
         if (readMessage(body) === null) this.#pings?.onPong();
+        if (this.#arrivals.needsPing) this.#pings?.pingNow();
         break;
       case "answer": {
         const answer = readNumbered(body);
@@ -394,5 +392,6 @@ export class Channel {
   #forget(sent: PeerError, unsent: PeerError): void {
     for (const { frame, number } of this.#queue.clear()) if (number === null && frame !== PING) this.#drop();
     this.#asks.failAll(sent, unsent);
+    this.#arrivals.onEnd();
   }
 }

@@ -16,6 +16,11 @@ export class FrameDecoder {
   /** The received part of the preface while it is incomplete. */
   #preface: Buffer | null = Buffer.alloc(0);
 
+  /** Whether a frame has begun, and is not complete. */
+  get isInFrame(): boolean {
+    return this.#frames.isInFrame;
+  }
+
   /** @throws FrameError or VersionError; the rest can't be decoded then */
   *read(piece: Buffer, bytesMax: () => number): Generator<Frame> {
     let rest = piece;

@@ -47,6 +47,10 @@ export class FrameReader {
   #partial: Buffer = EMPTY;
   #filled = 0;
 
+  get isInFrame(): boolean {
+    return this.#filled > 0;
+  }
+
   /**
    * The frames that `piece` completes. `bytesMax` is called for each frame, since the limit depends on the sender. A body may be a
    * part of `piece`, which must not be used again.

@@ -102,6 +102,13 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       return (isAfterLong ? channels.bulk : channelFor(channels, frame, limits)).send(frame);
     },
 
+    async arrived(to) {
+      const channels = peers.get(to);
+      await (channels?.bulk.isBypassed === true ? channels.prompt : channels?.bulk)?.arrived();
+    },
+
+    receivingMs: () => listener.receivingMs,
+
     hasFeature(peer, feature) {
       const channels = peers.get(peer);
       if (channels === undefined) return false;

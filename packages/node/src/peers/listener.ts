@@ -65,6 +65,11 @@ export class Listener {
     }
   }
 
+  /** See `Peers`. */
+  get receivingMs(): number {
+    return [...this.#guests.values()].reduce((most, { inbound }) => Math.max(most, inbound?.receivingMs ?? 0), 0);
+  }
+
   setTls(tls: TlsIdentity): void {
     this.#tls = tls;
     for (const server of this.#tlsServers) server.setSecureContext(serverOptions(tls));

@@ -18,6 +18,19 @@ test("a large message uses another connection than small ones, and arrives compl
   expect(Buffer.compare(Buffer.from(chunk), bytesIn(b.got[1]?.message))).toBe(0);
 });
 
+test("both sides know of a long message's way, also of the one that makes the connection", async () => {
+  // No ping comes by itself.
+  const limits = { pingMs: 1_000_000 };
+  const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
+  acquaint(a, b);
+  await until(() => isConnected(a, b));
+  await a.peers.arrived(b.id);
+  a.peers.send(b.id, new Uint8Array(3_000_000));
+  await a.peers.arrived(b.id);
+  expect(b.got).toHaveLength(1);
+  expect(b.peers.receivingMs()).toBeGreaterThan(0);
+});
+
 test("the first long messages are not dropped while their connection is being made", async () => {
   const limits = { pingMs: SOON_MS };
   const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];

@@ -68,6 +68,11 @@ export class Pings {
     this.#ping();
   }
 
+  /** Sends a ping before its time, unless one is unanswered. */
+  pingNow(): void {
+    if (this.#open === null) this.#ping();
+  }
+
   stop(): void {
     clearInterval(this.#timer);
     clearTimeout(this.#clearing);

@@ -88,3 +88,23 @@ test("takes no long messages on the connection for heartbeats either", async () 
   await wait(10);
   expect(channel.send(long)).toBe(false);
 });
+
+test("tells when what was sent has arrived, by a ping that follows it", async () => {
+  const { seen, pong, send, channel } = await opened("bulk");
+  const arrived: string[] = [];
+  for (const name of ["first", "second"]) {
+    send();
+    void channel.arrived().then(() => arrived.push(name));
+  }
+  await until(() => seen.pings === 1);
+  await pong(true);
+  expect(arrived).toEqual([]);
+  await pong(null);
+  await until(() => seen.pings === 2);
+  expect(arrived).toEqual(["first"]);
+  await pong(null);
+  await until(() => arrived.length === 2);
+  const last = channel.arrived();
+  channel.close("nothing can arrive any more");
+  await Promise.all([last, channel.arrived()]);
+});

@@ -13,6 +13,7 @@ import {
   multiPaxosConfig,
 } from "@quorate/core/multi-paxos";
 import type { Durable, MultiPaxos, Snapshot } from "@quorate/core/multi-paxos";
+import { isSame } from "@quorate/core/plain";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
 import { UNDER_WAY } from "./flow.ts";
@@ -112,8 +113,9 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
 
   ballots: {
     timer: "election",
-    highest: ({ durable }) => durable.promised,
     isRepeated: ({ type }) => type === "promise",
+    // Only the next part of a promise need not wait. A late line can bring the questions of many ballots at once.
+    waitsFor: (message, earlier) => message.ballot !== earlier.ballot || isSame(message, earlier),
   },
 
   view(config, state) {

@@ -5,6 +5,7 @@ import type { Paxos, Plain, State } from "@quorate/core";
 import { coordinates, firstPosition, knownCoordinator, latestDurable } from "@quorate/core/equivalence";
 import { roundsConfig, totalOrderWithLossReports } from "@quorate/core/equivalence";
 import type { Entry, ReportLoss, Rounds, RoundsDurable } from "@quorate/core/equivalence";
+import { isSame } from "@quorate/core/plain";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
 import { paxosDurable, position, readRoundsEntry, readRoundsMessage } from "./paxos-rounds-messages.ts";
@@ -87,8 +88,8 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
 
   ballots: {
     timer: "consensus retry",
-    highest: (state) => latestDurable(state).instance.state.promised?.round ?? 0,
     isRepeated: ({ type }) => type === "consensus" || type === "messages",
+    waitsFor: isSame,
   },
 
   isEarly: (message, state) => message.type === "consensus" && message.round > latestDurable(state).instance.round,

@@ -61,14 +61,14 @@ export type Refusal =
   | { readonly type: "membership"; readonly learnersFirst: boolean }
   | { readonly type: "transfer"; readonly isTargetWrong: boolean };
 
-/** Ballots that only end once whole values have arrived. They need help on a slow line: see `Backoff` and `LongCopies`. */
-type Ballots<S extends Signature> = {
+/** Ballots that only end once whole values have arrived. They need help on a slow line: see `SlowBallots`. */
+export type Ballots<S extends Signature> = {
   /** The timer that gives a ballot up, and begins the next one. */
   readonly timer: S["timer"];
-  /** The number of the highest ballot that a member has promised. */
-  readonly highest: (state: State<S>) => number;
   /** Whether a message may be long, and is sent again by timers until it has had its effect. */
   readonly isRepeated: (message: S["message"]) => boolean;
+  /** Whether such a message is dropped while an earlier one is on its way to the same member. */
+  readonly waitsFor: (message: S["message"], earlier: S["message"]) => boolean;
 };
 
 /** A protocol that a node can run. */

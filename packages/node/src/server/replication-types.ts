@@ -12,6 +12,7 @@ import type { Addressed } from "./command-origin.ts";
 import type { CompactionLimits } from "./compaction.ts";
 import type { Acknowledged } from "./member-words.ts";
 import type { ForwardVerdict } from "./taken-lots.ts";
+import type { Lines } from "./slow-ballots.ts";
 import type { ReplicationListener } from "./replication-listener.ts";
 
 export type AddressedCommand = Addressed<ClientCommand>;
@@ -33,6 +34,7 @@ export type ReplicationOptions<S extends Signature> = {
   readonly send: (to: NodeId, message: S["message"]) => void;
   /** Whether that member reads pages of a snapshot in encoded form. Earlier versions don't. */
   readonly readsEncodedPages: (of: NodeId) => boolean;
+  readonly lines: Lines;
   readonly forward: (
     leader: NodeId,
     commands: readonly AddressedCommand[],

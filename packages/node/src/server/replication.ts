@@ -46,6 +46,7 @@ import { once } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
 import { RepeatedAnswers } from "./repeated-answers.ts";
+import { SlowBallots } from "./slow-ballots.ts";
 import { StateSaver } from "./state-saver.ts";
 import { withSlowApplyWarning } from "./slow-applies.ts";
 import { withApplyFailures } from "./apply-failures.ts";
@@ -75,6 +76,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #applier: Applier<AddressedStore>;
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
+  readonly #ballots: SlowBallots<S> | null;
   readonly #inbox: Inbox<S>;
   readonly #overload: Overload<S>;
   readonly #outbox: Outbox<S["message"]>;
@@ -124,7 +126,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       runnable.repeats?.(message, earlier) ?? false;
     // So every other heartbeat is answered at least.
     this.#repeated = new RepeatedAnswers(repeats, setup.heartbeatMs / 2, clock);
-    const { electionMs } = setup;
+    const { electionMs, heartbeatMs } = setup;
+    const { ballots } = runnable;
+    this.#ballots =
+      ballots === undefined ? null : new SlowBallots({ ballots, lines: options.lines, heartbeatMs, electionMs, clock });
     this.#saver = new StateSaver({
       storage,
       limits: options.compaction,
@@ -215,6 +220,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       },
       onFailure,
       timers: runnable.timers(setup),
+      holds: (timer) => this.#ballots?.holds(timer) ?? false,
       hungAfterMs: setup.electionMs,
       pauseMs: setup.electionMs / 2,
       clock,
@@ -269,6 +275,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   receive(from: NodeId, message: Plain): boolean {
+    this.#ballots?.onHeard(from);
     return this.#inbox.receive(from, message);
   }
 
@@ -287,7 +294,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#saver.onChunkSent();
       return sentChunk(chunk, readsEncodedPages(to));
     });
-    send(to, sent);
+    if (this.#ballots === null) send(to, sent);
+    else this.#ballots.pass(to, sent, () => send(to, sent));
   }
 
   transferLeadership(to: NodeId): boolean {

@@ -7,8 +7,9 @@ import { put } from "./testing/replication-rig.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
 const VALUE = "v".repeat(1_000_000);
-/** How often the value may be sent, and how many times as long as that it may take: with one leader, and if ballots compete. */
-const [USUAL, COMPETING] = [2, 16];
+/** How many times as long as one value it may take, and how often the value may be sent: with one leader, and if several compete. */
+const USUAL = { times: 2, copies: 2 };
+const COMPETING = { times: 4, copies: 8 };
 
 for (const protocol of protocols.values()) {
   protocol((runnable) => {
@@ -21,11 +22,11 @@ for (const protocol of protocols.values()) {
         trio.cutOff = third;
         trio.lines.bytesPerSecond = VALUE.length / seconds;
         const write = (at: Replication) => void at.propose({ ...put("key"), value: VALUE }).catch(() => undefined);
-        const expectChosen = async (times: number) => {
+        const expectChosen = async ({ times, copies }: typeof USUAL) => {
           const revisions = () => [leader, follower].map(({ store }) => store.revision);
           for (let left = times * seconds; left > 0 && revisions().includes(1); left--) await trio.pass(1_000);
           expect(revisions()).toEqual([2, 2]);
-          expect(Math.floor(trio.lines.longBytes / VALUE.length)).toBeLessThanOrEqual(times);
+          expect(Math.floor(trio.lines.longBytes / VALUE.length)).toBeLessThanOrEqual(copies);
         };
         return { trio, leader, follower, write, expectChosen };
       }

@@ -255,6 +255,23 @@ test("after a pause come missed ticks first, then messages, and other timers sta
   expect(rig.news()).toEqual(["paused for 140", ...Array.from({ length: 1 + 5 }, () => "step tick"), "step late"]);
 });
 
+test("a timer that is held begins again, and fires when it is no longer held", async () => {
+  let isHeld = true;
+  const rig = new Rig({ holds: () => isHeld });
+  rig.shell.receive(other, { type: "message", text: "first" });
+  const electionsIn = async (ms: number): Promise<number> => {
+    for (let left = ms; left > 0; left -= 10) {
+      await rig.turn();
+      rig.clock.advance(10);
+    }
+    await rig.turn();
+    return rig.news().filter((done) => done === "step election").length;
+  };
+  expect(await electionsIn(250)).toBe(0);
+  isHeld = false;
+  expect([await electionsIn(40), await electionsIn(10)]).toEqual([0, 1]);
+});
+
 test("if every turn comes late, a timer still fires after one restart", async () => {
   const rig = new Rig();
   rig.shell.receive(other, { type: "message", text: "first" });

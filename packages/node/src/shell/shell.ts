@@ -45,6 +45,8 @@ export type ShellOptions<S extends Signature> = {
   /** Called when a step has thrown or the disk has failed. The shell has then stopped. */
   readonly onFailure: (error: unknown) => void;
   readonly timers: TimerLengths<S["timer"]>;
+  /** Whether a timer that is due should begin again instead of firing. Not called for those that count time. */
+  readonly holds?: (timer: S["timer"]) => boolean;
   readonly hungAfterMs: number;
   /** A turn that is this late counts as a pause. */
   readonly pauseMs: number;
@@ -155,7 +157,8 @@ export class Shell<S extends Signature> {
     for (const request of this.#options.gather(this.#flush !== null)) this.#step({ type: "request", request });
     // A message that arrived in time has already restarted its timer.
     for (let timer = this.#timers.take(now); timer !== null; timer = this.#timers.take(now)) {
-      this.#step({ type: "timeout", timer });
+      if (this.#options.holds?.(timer) === true) this.#timers.set(timer, now);
+      else this.#step({ type: "timeout", timer });
     }
   }
 

@@ -40,7 +40,7 @@ export const CHANGED_BYTES = 1_000_000;
 
 const done = (): Promise<void> => Promise.resolve();
 
-type Idle = "storage" | "readsEncodedPages" | "forward" | "requestTimeoutMs" | "pendingMax" | "random";
+type Idle = "storage" | "readsEncodedPages" | "lines" | "forward" | "requestTimeoutMs" | "pendingMax" | "random";
 
 /** The options of a store that records nothing, forwards nothing, and has a new disk that does nothing. */
 export const IDLE: Pick<ReplicationOptions<Raft>, Idle> & { readonly observer: null; readonly spans: null } = {
@@ -54,6 +54,7 @@ export const IDLE: Pick<ReplicationOptions<Raft>, Idle> & { readonly observer: n
     room: () => null,
   },
   readsEncodedPages: () => true,
+  lines: { arrived: done, receivingMs: () => 0 },
   forward: () => Promise.resolve({ type: "unsent" }),
   requestTimeoutMs: 1_000_000,
   pendingMax: 100,

@@ -5,7 +5,7 @@ import type { NodeId, Signature } from "@quorate/core";
 import type { Runnable } from "../../protocols/index.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
 import { ReplicatedStore } from "../replication.ts";
-import { Lines } from "./lines.ts";
+import { FakeLines } from "./lines.ts";
 import { QUIET_LISTENER } from "./quiet-listener.ts";
 import { IDLE, nothing, setup as alone, turn } from "./replication-rig.ts";
 
@@ -24,7 +24,7 @@ export class Trio<S extends Signature> {
   /** For each member, the commands that were delivered to it and are not applied yet. */
   readonly #backlogs = voters.map(() => 0);
   readonly #clock = new FakeClock();
-  readonly lines: Lines = new Lines(this.#clock);
+  readonly lines: FakeLines = new FakeLines(this.#clock);
   #muted: ReplicatedStore<S> | null = null;
   #makeRoom: (() => void) | null = null;
   #hasRoom = false;
@@ -52,6 +52,7 @@ export class Trio<S extends Signature> {
           if (receiver === undefined) return;
           this.lines.carry(self, to, message, runnable.isInOrder(message), () => receiver.receive(self, message));
         },
+        lines: this.lines.of(self),
         forward: (to, commands) =>
           this.#reached(self, to)?.takeForwarded(commands) ?? Promise.resolve({ type: "unsent" }),
         compaction: { commands: Infinity, bytes: logBytes, kept: 0.05, changedBytes: Infinity },

@@ -1,0 +1,94 @@
+import { nodeId } from "@quorate/core";
+import type { NodeId, Signature } from "@quorate/core";
+import { expect, test } from "vitest";
+import { FakeClock } from "../shell/fake-clock.ts";
+import { SlowBallots } from "./slow-ballots.ts";
+import { turn } from "./testing/replication-rig.ts";
+
+type Message = { type: string; ballot: number; value: string };
+type Ballots = Signature & { timer: "election" | "heartbeat"; message: Message };
+
+const [a, b] = [nodeId("a"), nodeId("b")];
+const long = (ballot: number, type = "promise"): Message => ({ type, ballot, value: "v".repeat(100_000) });
+
+function begin() {
+  const clock = new FakeClock();
+  const line = { receivingMs: 0, arrivals: [] as (() => void)[] };
+  const ballots = new SlowBallots<Ballots>({
+    ballots: {
+      timer: "election",
+      isRepeated: ({ type }) => type === "promise",
+      waitsFor: (message, earlier) => message.ballot === earlier.ballot,
+    },
+    lines: {
+      arrived: () => new Promise((resolve) => line.arrivals.push(resolve)),
+      receivingMs: () => line.receivingMs,
+    },
+    heartbeatMs: 100,
+    electionMs: 1_000,
+    clock,
+  });
+  const isSent = (to: NodeId, message: Message) => {
+    let sent = false;
+    ballots.pass(to, message, () => (sent = true));
+    return sent;
+  };
+  const arrive = async () => {
+    for (const resolve of line.arrivals.splice(0)) resolve();
+    await turn();
+  };
+  /** Whether the timer is held so much later, with or without a message from that member. */
+  const holdsAfter = (ms: number, heard: NodeId | null = a) => {
+    clock.advance(ms);
+    if (heard !== null) ballots.onHeard(heard);
+    return ballots.holds("election");
+  };
+  return { ballots, line, isSent, arrive, holdsAfter };
+}
+
+test("a long message is dropped only while one that it waits for is on its way to the same member", async () => {
+  const { isSent, arrive } = begin();
+  expect([isSent(a, long(1)), isSent(b, long(1)), isSent(a, long(2))]).toEqual([true, true, true]);
+  expect([isSent(a, long(1)), isSent(a, long(2))]).toEqual([false, false]);
+  expect([isSent(a, { ...long(1), value: "short" }), isSent(a, long(1, "accept"))]).toEqual([true, true]);
+  await arrive();
+  expect(isSent(a, long(1))).toBe(true);
+});
+
+test("on a fast line the timer is never held", async () => {
+  const { line, isSent, arrive, holdsAfter } = begin();
+  isSent(a, long(1));
+  line.receivingMs = 99;
+  expect(holdsAfter(99)).toBe(false);
+  await arrive();
+  expect([holdsAfter(0), holdsAfter(500)]).toEqual([false, false]);
+});
+
+test("it is held while a message is on its way, and for a moment after that", async () => {
+  const { ballots, isSent, arrive, holdsAfter } = begin();
+  isSent(a, long(1));
+  expect([holdsAfter(100), holdsAfter(1_000), ballots.holds("heartbeat")]).toEqual([true, true, false]);
+  await arrive();
+  expect([holdsAfter(1_999), holdsAfter(1)]).toEqual([true, false]);
+});
+
+test("not for a message to a member that is silent", async () => {
+  const { isSent, arrive, holdsAfter } = begin();
+  isSent(a, long(1));
+  expect([holdsAfter(100), holdsAfter(1_000, b)]).toEqual([true, false]);
+  await arrive();
+  expect(holdsAfter(0, null)).toBe(false);
+});
+
+test("while messages keep arriving slowly, it still fires once a minute", () => {
+  const { line, holdsAfter } = begin();
+  line.receivingMs = 100;
+  const fired = Array.from({ length: 130 }, (_, second) => (holdsAfter(1_000) ? [] : [second]));
+  expect(fired.flat()).toEqual([60, 121]);
+});
+
+test("an earlier wait does not count against that", () => {
+  const { line, holdsAfter } = begin();
+  line.receivingMs = 100;
+  expect([holdsAfter(0), holdsAfter(100_000)]).toEqual([true, true]);
+});

@@ -1,0 +1,88 @@
+/**
+ * Lets ballots of Paxos end on a line that needs more than an election timeout for one value. Promises and proposals contain whole values,
+ * and timers repeat them. The copies would fill the line, and each ballot would be outbid before its values have arrived, for ever. So while
+ * a long message is on its way, its copies are dropped and the timer for the next ballot waits.
+ *
+ * To the protocol, these are lost messages and a timer that fires late.
+ */
+
+import { sizeOf } from "@quorate/core";
+import type { NodeId, Signature } from "@quorate/core";
+import type { Peers } from "../peers/index.ts";
+import type { Ballots } from "../protocols/runnable.ts";
+import type { Clock } from "../shell/clock.ts";
+
+/** What the transport knows about messages on their way. */
+export type Lines = Pick<Peers, "arrived" | "receivingMs">;
+
+export type SlowBallotsOptions<S extends Signature> = {
+  readonly ballots: Ballots<S>;
+  readonly lines: Lines;
+  readonly heartbeatMs: number;
+  readonly electionMs: number;
+  readonly clock: Pick<Clock, "now">;
+};
+
+/** Shorter messages take no time worth waiting for. */
+const LONG_BYTES = 64 * 1024;
+
+/** The timer waits for so many election timeouts at most, since long messages that no ballot needs may follow one another for ever. */
+const WAIT_MAX = 60;
+
+export class SlowBallots<S extends Signature> {
+  readonly #options: SlowBallotsOptions<S>;
+  readonly #underWay = new Set<{ readonly to: NodeId; readonly message: S["message"]; readonly at: number }>();
+  readonly #heardAt = new Map<NodeId, number>();
+  /** When a message that took a good part of an election timeout last arrived. */
+  #slowArrivalAt = -Infinity;
+  /** The first and the last time that the timer was due in its present wait. */
+  #wait: { readonly from: number; readonly last: number } | null = null;
+
+  constructor(options: SlowBallotsOptions<S>) {
+    this.#options = options;
+  }
+
+  /** Calls `send`, unless the message is to be dropped. */
+  pass(to: NodeId, message: S["message"], send: () => void): void {
+    const { ballots, lines, clock, electionMs } = this.#options;
+    if (!ballots.isRepeated(message) || sizeOf(message) < LONG_BYTES) return send();
+    if ([...this.#underWay].some((sent) => sent.to === to && ballots.waitsFor(message, sent.message))) return;
+    send();
+    const sent = { to, message, at: clock.now() };
+    this.#underWay.add(sent);
+    void lines.arrived(to).then(() => {
+      this.#underWay.delete(sent);
+      if (clock.now() - sent.at >= electionMs / 2 && this.#isAlive(to)) this.#slowArrivalAt = clock.now();
+    });
+  }
+
+  /** Called for each message of another member. */
+  onHeard(from: NodeId): void {
+    this.#heardAt.set(from, this.#options.clock.now());
+  }
+
+  /** Called when a timer is due. Returns whether it should begin again instead of firing. */
+  holds(timer: S["timer"]): boolean {
+    const { ballots, clock, electionMs } = this.#options;
+    if (timer !== ballots.timer) return false;
+    const now = clock.now();
+    // No such timer runs for three election timeouts, so the protocol has stopped it since.
+    const from = this.#wait !== null && now - this.#wait.last < 3 * electionMs ? this.#wait.from : now;
+    const holds = now - from < WAIT_MAX * electionMs && this.#isSlow(now);
+    this.#wait = holds ? { from, last: now } : null;
+    return holds;
+  }
+
+  #isSlow(now: number): boolean {
+    const { lines, heartbeatMs, electionMs } = this.#options;
+    // The message that was dropped for the last one needs a moment to be repeated, and to look slow itself.
+    if (now - this.#slowArrivalAt < 2 * electionMs || lines.receivingMs() >= heartbeatMs) return true;
+    return [...this.#underWay].some(({ to, at }) => now - at >= heartbeatMs && this.#isAlive(to));
+  }
+
+  /** A member that is silent may be down, and its line shows that only after seconds. */
+  #isAlive(member: NodeId): boolean {
+    const { clock, electionMs } = this.#options;
+    return clock.now() - (this.#heardAt.get(member) ?? -Infinity) < electionMs;
+  }
+}
