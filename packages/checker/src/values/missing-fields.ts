@@ -119,5 +119,5 @@ export function sentencesOf(searches: readonly FieldsSeen[]): readonly string[] 
 }
 
 const SHARING: string =
-  "gives another result if equal records at two places of a state are two objects. Here they are one, so === is true for them. " +
-  "Tell places apart by their keys or indexes, and compare their content with isEqual.";
+  "gives another result if equal records at two places of a state are two objects. Here they are one, so === and includes take them for the same. " +
+  "Tell places apart by their keys or indexes, and compare their content with isEqual or a set's has.";
