@@ -146,7 +146,7 @@ export class Channel {
 
   /** Resolves when all frames that were queued so far have arrived, or are lost. */
   arrived(): Promise<void> {
-    if (this.#state.type !== "open" && this.#state.type !== "connecting") return Promise.resolve();
+    if (!this.isOpen && this.#queue.isEmpty) return Promise.resolve();
     const arrived = this.#arrivals.add();
     this.#pings?.pingNow();
     return arrived;

@@ -88,6 +88,8 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
 
   ballots: {
     timer: "consensus retry",
+    // The first ballot of each member does not wait for this timer.
+    triesFirst: 0,
     isRepeated: ({ type }) => type === "consensus" || type === "messages",
     waitsFor: isSame,
   },

@@ -65,6 +65,8 @@ export type Refusal =
 export type Ballots<S extends Signature> = {
   /** The timer that gives a ballot up, and begins the next one. */
   readonly timer: S["timer"];
+  /** How often it fires although a long message is on its way. Members with fast lines may find a quorum without that message. */
+  readonly triesFirst: number;
   /** Whether a message may be long, and is sent again by timers until it has had its effect. */
   readonly isRepeated: (message: S["message"]) => boolean;
   /** Whether such a message is dropped while an earlier one is on its way to the same member. */

@@ -542,6 +542,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#inbox.onLeaderChange();
       if (this.#view.leader !== null) this.#onLed(this.#view);
     }
+    if (before.commitIndex !== this.#view.commitIndex) this.#ballots?.onProgress();
     this.#inbox.release();
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
@@ -553,7 +554,9 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // A leader that was silent for a while has not lost any commands.
     const isNew = this.#lastLed?.leader !== leader || this.#lastLed.term !== term;
     this.#lastLed = { leader, term };
-    if (isNew) this.#proposals.onNewLeader();
+    if (!isNew) return;
+    this.#proposals.onNewLeader();
+    this.#ballots?.onProgress();
   }
 
   /** Called after each slice of applied outputs. */

@@ -11,12 +11,13 @@ type Ballots = Signature & { timer: "election" | "heartbeat"; message: Message }
 const [a, b] = [nodeId("a"), nodeId("b")];
 const long = (ballot: number, type = "promise"): Message => ({ type, ballot, value: "v".repeat(100_000) });
 
-function begin() {
+function begin(triesFirst = 0) {
   const clock = new FakeClock();
   const line = { receivingMs: 0, arrivals: [] as (() => void)[] };
   const ballots = new SlowBallots<Ballots>({
     ballots: {
       timer: "election",
+      triesFirst,
       isRepeated: ({ type }) => type === "promise",
       waitsFor: (message, earlier) => message.ballot === earlier.ballot,
     },
@@ -80,11 +81,15 @@ test("not for a message to a member that is silent", async () => {
   expect(holdsAfter(0, null)).toBe(false);
 });
 
-test("while messages keep arriving slowly, it still fires once a minute", () => {
-  const { line, holdsAfter } = begin();
+test("while messages keep arriving slowly, it fires some times at first, and then more and more seldom until there is progress", () => {
+  const { ballots, line, holdsAfter } = begin(2);
+  const firedIn = (length: number) => Array.from({ length }, (_, second) => (holdsAfter(1_000) ? [] : [second])).flat();
+  // These don't count, since the line is fast.
+  expect(firedIn(3)).toEqual([0, 1, 2]);
   line.receivingMs = 100;
-  const fired = Array.from({ length: 130 }, (_, second) => (holdsAfter(1_000) ? [] : [second]));
-  expect(fired.flat()).toEqual([60, 121]);
+  expect(firedIn(200)).toEqual([0, 1, 62, 183]);
+  ballots.onProgress();
+  expect(firedIn(100)).toEqual([0, 1, 62]);
 });
 
 test("an earlier wait does not count against that", () => {

@@ -26,7 +26,10 @@ export type SlowBallotsOptions<S extends Signature> = {
 /** Shorter messages take no time worth waiting for. */
 const LONG_BYTES = 64 * 1024;
 
-/** The timer waits for so many election timeouts at most, since long messages that no ballot needs may follow one another for ever. */
+/**
+ * The timer waits for so many election timeouts at most, since long messages that no ballot needs may follow one another for ever. Each
+ * further wait may be twice as long.
+ */
 const WAIT_MAX = 60;
 
 export class SlowBallots<S extends Signature> {
@@ -37,6 +40,9 @@ export class SlowBallots<S extends Signature> {
   #slowArrivalAt = -Infinity;
   /** The first and the last time that the timer was due in its present wait. */
   #wait: { readonly from: number; readonly last: number } | null = null;
+  /** How often the timer has fired on a slow line since the last progress: before any wait, and at the end of one. */
+  #tries = 0;
+  #fullWaits = 0;
 
   constructor(options: SlowBallotsOptions<S>) {
     this.#options = options;
@@ -61,16 +67,31 @@ export class SlowBallots<S extends Signature> {
     this.#heardAt.set(from, this.#options.clock.now());
   }
 
+  /** Called when something is chosen, or there is a new leader. */
+  onProgress(): void {
+    [this.#tries, this.#fullWaits, this.#wait] = [0, 0, null];
+  }
+
   /** Called when a timer is due. Returns whether it should begin again instead of firing. */
   holds(timer: S["timer"]): boolean {
     const { ballots, clock, electionMs } = this.#options;
     if (timer !== ballots.timer) return false;
     const now = clock.now();
+    const wait = this.#wait;
+    this.#wait = null;
+    if (!this.#isSlow(now)) return false;
+    if (this.#tries < ballots.triesFirst) {
+      this.#tries += 1;
+      return false;
+    }
     // No such timer runs for three election timeouts, so the protocol has stopped it since.
-    const from = this.#wait !== null && now - this.#wait.last < 3 * electionMs ? this.#wait.from : now;
-    const holds = now - from < WAIT_MAX * electionMs && this.#isSlow(now);
-    this.#wait = holds ? { from, last: now } : null;
-    return holds;
+    const from = wait !== null && now - wait.last < 3 * electionMs ? wait.from : now;
+    if (now - from >= WAIT_MAX * 2 ** this.#fullWaits * electionMs) {
+      this.#fullWaits += 1;
+      return false;
+    }
+    this.#wait = { from, last: now };
+    return true;
   }
 
   #isSlow(now: number): boolean {

@@ -9,7 +9,7 @@ import { Trio } from "./testing/trio-rig.ts";
 const VALUE = "v".repeat(1_000_000);
 /** How many times as long as one value it may take, and how often the value may be sent: with one leader, and if several compete. */
 const USUAL = { times: 2, copies: 2 };
-const COMPETING = { times: 4, copies: 8 };
+const COMPETING = { times: 5, copies: 8 };
 
 for (const protocol of protocols.values()) {
   protocol((runnable) => {
