@@ -115,6 +115,21 @@ describe("compaction", () => {
     ]);
   });
 
+  test("does so right after a reported loss, also if earlier chunks are acknowledged before that", () => {
+    const config = configOf(a, { resendAfterHeartbeats: 64, chunksInflightMax: 2 });
+    const ordered = after(
+      config,
+      leading(config),
+      broadcast("x"),
+      from(b, 1, accepted(0, 1)),
+      compact(1, "s", "t", "u"),
+    );
+    const lost = after(config, ordered, from(c, 1, promise(0, [])), request({ type: "reportLoss", node: c }));
+    const again = after(config, lost, from(c, 1, { type: "wanted", index: 1, chunk: 1 }), from(c, 1, reply(1)));
+    expect(sent(again.effects).map(([, of]) => of)).toMatchObject([{ chunk: 1 }, { chunk: 2 }]);
+    expect(sent(after(config, again, timeout("heartbeat"), from(c, 1, reply(2))).effects)).toEqual([]);
+  });
+
   test("keeps what the receiver of a snapshot has accepted for later slots", () => {
     const config = configOf(c);
     const behind = after(config, started(config), from(a, 1, accept(2, [command(1, "z")])));

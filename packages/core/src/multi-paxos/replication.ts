@@ -147,7 +147,10 @@ function sendChunks(config: Config, state: MultiPaxosState, leader: Leader, prog
   const messages = next.map((data, at) => {
     return send(config, state, node, { type: "install", index, chunk: first + at, count: chunks.length, data }, "now");
   });
-  return { progress: { ...progress, sent: first + next.length, overdue: overdueAt(config, leader) }, messages };
+  // Further chunks don't put off what a reported loss has made overdue. With one heartbeat to wait, that would not matter.
+  const isDoubted = config.resendAfterHeartbeats > 1 && first > chunk && progress.overdue <= leader.round;
+  const overdue = isDoubted ? progress.overdue : overdueAt(config, leader);
+  return { progress: { ...progress, sent: first + next.length, overdue }, messages };
 }
 
 /** The acceptor has answered the round `answered`. What it should have acknowledged before is sent again, and nothing else. */
