@@ -26,3 +26,20 @@ test.each([
   });
   expect(hasEntries).toBe(true);
 });
+
+const promise = (ballot: number, after: number) => ({ type: "promise", cluster: "c", ballot, after, entries: [], last: 9, chosen: 0 });
+const spread = (first: number) => ({ type: "messages", life: 1, first, contents: [{ type: "command", command: "x" }] });
+
+test.each([
+  ["multi-paxos", "the same promise", promise(1, 0), promise(1, 0), true],
+  ["multi-paxos", "a later ballot's promise", promise(1, 0), promise(2, 0), true],
+  ["multi-paxos", "the next part of a promise", promise(1, 0), promise(1, 5), false],
+  ["paxos-rounds", "the same commands", spread(1), spread(1), true],
+  ["paxos-rounds", "further commands", spread(1), spread(2), false],
+])("with %s, whether a long message on its way holds back %s", (name, _, first, second, isDropped) => {
+  const found = protocols.get(name)?.(({ readMessage, ballots }) => {
+    const [earlier, message] = [readMessage(first), readMessage(second)];
+    return earlier === null || message === null ? null : ballots?.isRepeated(message) && ballots.waitsFor(message, earlier);
+  });
+  expect(found).toBe(isDropped);
+});

@@ -1,8 +1,9 @@
 /** The quorum needs a line that takes several election timeouts for one value, with each protocol. The value has to be chosen all the same. */
 
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { protocols } from "../protocols/index.ts";
 import type { Replication } from "./replication-types.ts";
+import { SlowBallots } from "./slow-ballots.ts";
 import { put } from "./testing/replication-rig.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
@@ -52,6 +53,40 @@ for (const protocol of protocols.values()) {
         await trio.mute(follower, 3_000);
         await expectChosen(COMPETING);
       });
+    });
+
+    test.runIf(runnable.failover === null)(
+      `with ${runnable.name}, members with a fast line don't wait for the slow messages of a lost leader`,
+      async () => {
+        const trio = new Trio(runnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
+        onTestFinished(() => trio.stop());
+        const [leader, follower] = await trio.led();
+        await trio.pass(1_000);
+        Object.assign(trio.lines, { bytesPerSecond: VALUE.length / 20, slowSender: leader.view.leader });
+        leader.propose({ ...put("key"), value: VALUE }).catch(() => undefined);
+        await trio.pass(200);
+        leader.stop();
+        await trio.pass(4_000);
+        follower.propose(put("other")).catch(() => undefined);
+        await trio.pass(500);
+        expect(follower.store.revision).toBe(2);
+      },
+    );
+
+    test.runIf(runnable.ballots !== undefined)(`with ${runnable.name}, a chosen value counts as progress`, async () => {
+      const trio = new Trio(runnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
+      const onProgress = vi.spyOn(SlowBallots.prototype, "onProgress");
+      onTestFinished(() => {
+        trio.stop();
+        onProgress.mockRestore();
+      });
+      const [leader] = await trio.led();
+      await trio.pass(1_000);
+      onProgress.mockClear();
+      await trio.pass(1_000);
+      expect(onProgress).not.toHaveBeenCalled();
+      await Promise.all([leader.propose(put("key")), trio.pass(500)]);
+      expect(new Set(onProgress.mock.contexts).size).toBe(3);
     });
 
     test(`with ${runnable.name}, a long message that is reported as lost is sent again at once`, async () => {

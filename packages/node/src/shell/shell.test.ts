@@ -255,7 +255,7 @@ test("after a pause come missed ticks first, then messages, and other timers sta
   expect(rig.news()).toEqual(["paused for 140", ...Array.from({ length: 1 + 5 }, () => "step tick"), "step late"]);
 });
 
-test("a timer that is held begins again, and fires when it is no longer held", async () => {
+test("a timer that has to wait begins again, and fires once it need not", async () => {
   let isHeld = true;
   const rig = new Rig({ holds: () => isHeld });
   rig.shell.receive(other, { type: "message", text: "first" });

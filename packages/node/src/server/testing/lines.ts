@@ -14,6 +14,8 @@ type Carried = { readonly from: NodeId; readonly to: NodeId; readonly begin: num
 export class FakeLines {
   /** What each line carries in one direction. */
   bytesPerSecond: number = Infinity;
+  /** If not null, only the lines from this member have that limit. */
+  slowSender: NodeId | null = null;
   /** The size of all long messages so far. */
   longBytes = 0;
   readonly #clock: Clock;
@@ -29,7 +31,8 @@ export class FakeLines {
     const bytes = sizeOf(message);
     const isLong = bytes >= LONG_BYTES;
     if (isLong) this.longBytes += bytes;
-    if ((!isLong && !isInOrder) || this.bytesPerSecond === Infinity) return arrive();
+    const isLimited = this.bytesPerSecond !== Infinity && (this.slowSender ?? from) === from;
+    if ((!isLong && !isInOrder) || !isLimited) return arrive();
     const begin = this.#freeAt(from, to);
     const carried = { from, to, begin, end: begin + (1_000 * bytes) / this.bytesPerSecond };
     this.#underWay.add(carried);
