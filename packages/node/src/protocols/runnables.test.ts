@@ -27,7 +27,15 @@ test.each([
   expect(hasEntries).toBe(true);
 });
 
-const promise = (ballot: number, after: number) => ({ type: "promise", cluster: "c", ballot, after, entries: [], last: 9, chosen: 0 });
+const promise = (ballot: number, after: number) => ({
+  type: "promise",
+  cluster: "c",
+  ballot,
+  after,
+  entries: [],
+  last: 9,
+  chosen: 0,
+});
 const spread = (first: number) => ({ type: "messages", life: 1, first, contents: [{ type: "command", command: "x" }] });
 
 test.each([
@@ -37,9 +45,12 @@ test.each([
   ["paxos-rounds", "the same commands", spread(1), spread(1), true],
   ["paxos-rounds", "further commands", spread(1), spread(2), false],
 ])("with %s, whether a long message on its way holds back %s", (name, _, first, second, isDropped) => {
-  const found = protocols.get(name)?.(({ readMessage, ballots }) => {
-    const [earlier, message] = [readMessage(first), readMessage(second)];
-    return earlier === null || message === null ? null : ballots?.isRepeated(message) && ballots.waitsFor(message, earlier);
+  const found = protocols.get(name)?.((runnable) => {
+    const { ballots } = runnable;
+    const [earlier, message] = [runnable.readMessage(first), runnable.readMessage(second)];
+    return earlier === null || message === null
+      ? null
+      : ballots?.isRepeated(message) && ballots.waitsFor(message, earlier);
   });
   expect(found).toBe(isDropped);
 });
