@@ -55,3 +55,13 @@ test("the same for the results of a projection", async () => {
   const result = await run(countingCluster({ always: { isSafe, isSteady } }));
   expect([result.verdict, result.missingFields]).toEqual(["holds", [expect.stringMatching(WARNING)]]);
 });
+
+test("a loop that only ends at a record that is === gets the warning, and the search goes on", async () => {
+  const ends = ([first, ...others]: readonly Node[]) => {
+    if (!others.some((other) => other.term === first?.term && other.role === first.role)) return true;
+    for (let at = 0; ; at = (at + 1) % others.length) if (others[at] === first) return true;
+  };
+  const result = await run(election(ends));
+  expect([result.verdict, result.distinct]).toEqual(["holds", 22 * 22]);
+  expect(result.missingFields).toEqual([expect.stringMatching(WARNING)]);
+});

@@ -151,8 +151,13 @@ export class Recorder {
       this.#rejectRefused();
       throw error;
     } finally {
-      this.#log = null;
+      this.end();
     }
+  }
+
+  /** Ends an evaluation. Call it if a time limit has stopped one, which skips `finally`. */
+  end(): void {
+    this.#log = null;
   }
 
   #rejectRefused(): void {

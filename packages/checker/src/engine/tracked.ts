@@ -9,6 +9,7 @@ import { ABSENT } from "./pair-map.ts";
 import { OrderError, ReadTree } from "./read-tree.ts";
 import type { Read } from "./reads.ts";
 import type { Given, Guide, Log, Recorder } from "./recorder.ts";
+import { SharingCheck } from "./sharing-check.ts";
 
 /** After so many calls, a function whose results are found in the cache less than half of the time is no longer cached. */
 const WORTH_REMEMBERING = 4096;
@@ -56,6 +57,7 @@ export class Tracked<R, Kept = R> {
   #learnt = 0;
   #remembers = true;
   readonly #sample = new CallSample();
+  readonly #sharing = new SharingCheck();
 
   /**
    * @param call calls the function on the view of the current state
@@ -109,16 +111,18 @@ export class Tracked<R, Kept = R> {
     for (;;) {
       try {
         const { places, missingFields } = this.#recorder;
-        const notesPlaces = missingFields !== null && this.#learnt <= PLACES_NOTED;
+        const notesPlaces = missingFields !== null && this.#learnt <= PLACES_NOTED && !this.#sharing.isDependent;
+        const begun = notesPlaces ? performance.now() : 0;
         const first = this.#run(this.#remembers ? this.#tree.guide() : null, "kept", notesPlaces ? "noted" : "ignored");
         const { isShared } = places;
         this.#lastParts = 0;
         for (const { read } of first.log) this.#lastParts |= read.part;
         this.#parts |= this.#lastParts;
-        this.#sample.count(`${this.#lastParts} ${first.log.length} ${formOf(first.result)}`);
+        const path = `${this.#lastParts} ${first.log.length} ${formOf(first.result)}`;
+        this.#sample.count(path);
         if (this.#sample.isTwice) this.#compare(first);
         if (this.#sample.isWatched && this.#recorder.isWorthWatching) this.#watch();
-        if (isShared && this.#dependsOnSharing(first)) missingFields?.onSharing(this.name);
+        if (isShared) this.#checkSharing(first, path, performance.now() - begun);
         const result = attempt(this.name, [], () => this.#keep(first.result));
         if (this.#remembers) this.#insert(first.log, result);
         return result;
@@ -150,12 +154,14 @@ export class Tracked<R, Kept = R> {
   }
 
   /** Calls the function again, with an object for each place. */
-  #dependsOnSharing(first: Call<R>): boolean {
-    try {
-      return !isEqual(this.#run(null, "kept", "separated").result, first.result);
-    } catch {
-      return true;
-    }
+  #checkSharing(first: Call<R>, path: string, usualMs: number): void {
+    // This name is in the error if a call without a time limit of its own never returns.
+    noteCall(`${this.name}, in an extra call in which equal records at two places are not ===,`);
+    const separated = (): R => this.#recorder.record(this.name, this.#call, null, "kept", "separated").result;
+    this.#sharing.check(path, usualMs, () => isEqual(attempt(this.name, [], separated), first.result));
+    this.#recorder.end();
+    noteCall(this.name);
+    if (this.#sharing.isDependent) this.#recorder.missingFields?.onSharing(this.name);
   }
 
   /** Calls the function again. @throws ImpureError if it behaves differently */

@@ -1,0 +1,37 @@
+/**
+ * Finds out whether a function's result depends on equal records being one object: see `EqualPlaces`. It is called again with an object for
+ * each place. A loop that ends when two records are `===` never ends then, so that call needs a time limit.
+ */
+
+import { returnsWithin } from "../call-timeout.ts";
+
+/** A time limit takes a thread, so only the first so many calls of each path have one. */
+const LIMITED_FIRST = 4;
+
+/** The limit is this time, and so many times what the usual call took. */
+const LIMIT = { ms: 1_000, times: 10 };
+
+export class SharingCheck {
+  isDependent = false;
+  /** The number of checks by path. */
+  readonly #paths = new Map<string, number>();
+
+  /**
+   * @param path the same for calls that probably ran the same lines
+   * @param usualMs the time of the call with shared records
+   * @param isSame makes the other call, and compares the results
+   */
+  check(path: string, usualMs: number, isSame: () => boolean): void {
+    const before = this.#paths.get(path) ?? 0;
+    this.#paths.set(path, before + 1);
+    const compare = (): void => void (this.isDependent = !isSame());
+    // It stays so unless the call returns.
+    this.isDependent = true;
+    try {
+      if (before < LIMITED_FIRST) returnsWithin(LIMIT.ms + LIMIT.times * usualMs, compare);
+      else compare();
+    } catch {
+      // The usual call did not throw.
+    }
+  }
+}
