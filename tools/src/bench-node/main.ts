@@ -6,6 +6,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { errorText } from "@quorate/core/words";
+import { protocolNames } from "@quorate/node";
+import { CATCH_UP_CASES, CATCH_UP_HEAD, catchUpRow } from "./catch-up-cases.ts";
+import { measureCatchUp } from "./catch-up.ts";
 import { failover, memoryAfter, putsAlone, putsAt, readsAt, recoveryOf, watchFanOut } from "./figures.ts";
 import type { Figure } from "./figures.ts";
 import { runJobs } from "./jobs.ts";
@@ -21,12 +24,13 @@ const USAGE = `Usage: npm run bench:node -- [options]
   --only TEXT   only the figures whose name has TEXT in it
   --long        also memory after a million keys, and a start after 1 GiB of log: some minutes more
   --protocols   instead of all that: a table of the protocols that quorate runs, without etcd
+  --catch-up    instead of all that: how a member catches up over a poor line, with each protocol; --only names a case or a protocol
   --jobs        instead of all that: processor time, pauses and memory of what takes a member long
   --keys N      with --jobs: how many keys it has then (100000)
   --bytes N     with --jobs: the size of their values (100)
   --heap MIB    with --jobs: the limit of quorate's heap; without it, Node's own
 
-All but --protocols needs etcd: apt-get install etcd-server.`;
+All but --protocols and --catch-up need etcd: apt-get install etcd-server.`;
 
 function fail(message: string): never {
   process.stderr.write(`${message}\n\n${USAGE}\n`);
@@ -39,6 +43,7 @@ type Values = {
   readonly only: string;
   readonly long: boolean;
   readonly protocols: boolean;
+  readonly "catch-up": boolean;
   readonly jobs: boolean;
   readonly keys: string;
   readonly bytes: string;
@@ -55,6 +60,7 @@ function read(): Values {
         only: { type: "string", default: "" },
         long: { type: "boolean", default: false },
         protocols: { type: "boolean", default: false },
+        "catch-up": { type: "boolean", default: false },
         jobs: { type: "boolean", default: false },
         keys: { type: "string", default: "100000" },
         bytes: { type: "string", default: "100" },
@@ -92,6 +98,18 @@ if (!Number.isInteger(rounds) || rounds < 1)
 const folderOf = (kind: Kind): string => mkdtempSync(join(tmpdir(), `bench-${kind}-`));
 if (values.protocols) {
   for (const line of tableOf(await benchProtocols(seconds, rounds, folderOf))) process.stdout.write(`${line}\n`);
+  process.exit(0);
+}
+if (values["catch-up"]) {
+  const runs = CATCH_UP_CASES.flatMap((of) =>
+    protocolNames.map((protocol) => ({ of, protocol, name: `${of.name}, ${protocol}` })),
+  ).filter(({ name }) => name.includes(values.only));
+  if (runs.length === 0) fail(`No case or protocol has "${values.only}" in its name.`);
+  process.stdout.write(`${CATCH_UP_HEAD}\n`);
+  for (const [at, { of, protocol, name }] of runs.entries()) {
+    say(`${name}: ${at + 1} of ${runs.length}`);
+    process.stdout.write(`${catchUpRow(of.name, protocol, await measureCatchUp(protocol, of, folderOf("quorate")))}\n`);
+  }
   process.exit(0);
 }
 if (spawnSync("etcd", ["--version"]).error !== undefined) fail("There is no etcd on this machine.");

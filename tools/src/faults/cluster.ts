@@ -20,6 +20,10 @@ export type ClusterOptions = {
   readonly size: number;
   readonly protocol: string;
   readonly snapshotCount: number;
+  /** By default half of the node's usual times, so that a run has more elections. */
+  readonly timing?: Pick<NodeOptions, "heartbeatMs" | "electionMs">;
+  /** Whether members record their steps. Default: true. */
+  readonly records?: boolean;
   /** The program that members run. */
   readonly program: string;
   /** Additional environment variables of a member. */
@@ -38,8 +42,7 @@ export type OtherDisk = {
 
 type Member = { options: NodeOptions; readonly ports: Ports; process: MemberProcess | null; disk: OtherDisk | null };
 
-const HEARTBEAT_MS = 50;
-const ELECTION_MS = 500;
+const TIMING = { heartbeatMs: 50, electionMs: 500 };
 
 export class Cluster {
   readonly #options: ClusterOptions;
@@ -235,8 +238,7 @@ export class Cluster {
       advertiseClientUrls: [urlOf(ports.client)],
       ...change,
       token: "faults",
-      heartbeatMs: HEARTBEAT_MS,
-      electionMs: ELECTION_MS,
+      ...(this.#options.timing ?? TIMING),
       snapshotCount: this.#options.snapshotCount,
       maxRequestBytes: 1.5 * 1024 * 1024,
       maxTxnOps: 128,
@@ -251,7 +253,7 @@ export class Cluster {
       clientTls: null,
       peerTls: null,
       autoTls: false,
-      recordingFile: this.#recordingFile(name),
+      recordingFile: this.#options.records === false ? null : this.#recordingFile(name),
       sync: true,
       logLevel: "info",
       logOutputs: [],
