@@ -4,6 +4,7 @@ import { guardMutants } from "./guards.ts";
 const requests = "../../../packages/core/src/equivalence/requests.ts";
 const round = "../../../packages/core/src/equivalence/round.ts";
 const rounds = "../../../packages/core/src/equivalence/rounds.ts";
+const transfer = "../../../packages/core/src/equivalence/transfer.ts";
 const undelivered = "../../../packages/core/src/equivalence/undelivered.ts";
 const writes = "../../../packages/core/src/equivalence/writes.ts";
 
@@ -110,6 +111,26 @@ export default mutants([
     replace: `first: messages.first`,
     parameters: { nodes: 2, commands: 0, others: 2, batch: 1, reports: 1 },
     property: "integrity",
+  },
+  {
+    id: "misnumbered-chunks",
+    about: "Chunks that are sent ahead are numbered from the one that was asked for.",
+    source: "packages/core/src/equivalence/README.md",
+    file: transfer,
+    find: `const at = first + offset;`,
+    replace: `const at = wanted + offset;`,
+    parameters: { others: 0, compactions: 1, heartbeats: 1, reports: 1, underWay: 2 },
+    property: "snapshotsAreWhole",
+  },
+  {
+    id: "misnumbered-rounds",
+    about: "Decisions that are sent ahead name the round that was asked for as their first one.",
+    source: "packages/core/src/equivalence/README.md",
+    file: transfer,
+    find: `type: "decisions", round, next`,
+    replace: `type: "decisions", round: starts[0]?.round ?? round, next`,
+    parameters: { commands: 3, others: 0, batch: 1, underWay: 2 },
+    property: "agreement",
   },
   ...guardMutants,
 ]);

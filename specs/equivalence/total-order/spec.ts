@@ -1,4 +1,4 @@
-import { choice, cluster, integer, spec } from "@quorate/checker";
+import { choice, cluster, integer, isEqual, spec } from "@quorate/checker";
 import type { Budget, Client, Cluster, ClusterState, NodeView } from "@quorate/checker";
 import { nodeId, paxos, paxosConfig } from "@quorate/core";
 import type { ConsensusProtocol, NodeId, Plain, Signature, TotalOrderRequest } from "@quorate/core";
@@ -43,6 +43,7 @@ type Given = {
   readonly batch: number;
   readonly silent: "awaited" | "gone";
   readonly resends: "first" | "all";
+  readonly underWay: number;
   readonly claim: "safety" | "progress";
 };
 
@@ -76,6 +77,10 @@ export default spec({
     batch: integer("messages of each node in a proposal, at most", { min: 1, max: 4, default: 4 }),
     silent: choice("what a node is to another that has missed its heartbeat", ["awaited", "gone"]),
     resends: choice("which of its undelivered messages a node repeats with a heartbeat", ["first", "all"]),
+    underWay: integer(
+      "answers under way to a node that was away, at most; with more than one, a snapshot has four chunks",
+      { min: 1, max: 3, default: 1 },
+    ),
   },
   build: (given) => {
     const nodes = Array.from({ length: given.nodes }, (_, index) => nodeId(`n${index + 1}`));
@@ -117,6 +122,8 @@ function ordering<C extends Signature>(
   const protocol = totalOrderWithLossReports(consensus);
   const [first = nodeId("n1"), second = first] = nodes;
   const commands = [...["x", "y", "z"].slice(0, given.commands), ...["u", "v"].slice(0, given.others)];
+  const { underWay } = given;
+  const chunks = underWay > 1 ? ["s1", "s2", "s3", "s4"] : ["s"];
   return cluster<Reporting<C>, Histories>({
     nodes: Object.fromEntries(
       nodes.map((self) => {
@@ -126,6 +133,7 @@ function ordering<C extends Signature>(
           messagesPerRoundMax: given.batch,
           resendsAll: given.resends === "all",
           ...gone,
+          ...(underWay > 1 ? { underWay: { inflightMax: underWay, chunksInflightMax: underWay } } : {}),
         };
         return [self, { protocol, config: roundsConfig({ self, nodes, consensus: configOf(self), ...limits }) }];
       }),
@@ -138,12 +146,21 @@ function ordering<C extends Signature>(
       ...client("client", first, commands.slice(0, given.commands).map(broadcast)),
       ...client("other", second, commands.slice(given.commands).map(broadcast)),
       ...client("reader", second, given.reads > 0 ? [{ type: "read", id: "r" }] : []),
-      ...client("compactor", first, given.compactions > 0 ? [{ type: "compact", index: 1, chunks: ["s"] }] : []),
+      ...client("compactor", first, given.compactions > 0 ? [{ type: "compact", index: 1, chunks }] : []),
       ...client("transport", first, given.reports > 0 ? [{ type: "reportLoss", node: second }] : []),
       ...client("otherTransport", second, given.reports > 0 ? [{ type: "reportLoss", node: first }] : []),
     },
     observers: { totalOrder: totalOrderObserver<Reporting<C>>(), reads: readObserver<Reporting<C>>() },
-    always: { ...totalOrderAlways, linearizableReads },
+    always: {
+      ...totalOrderAlways,
+      linearizableReads,
+      ...(underWay > 1 && given.compactions > 0
+        ? {
+            snapshotsAreWhole: (s: View) =>
+              s.nodes.every(({ disk }) => isEqual(disk.snapshot?.chunks ?? chunks, chunks)),
+          }
+        : {}),
+    },
     refines: refinesTotalOrder(nodes, commands),
     nodeSteps: {
       /** A running node never goes back to an earlier round, and what it has written stays written. */
@@ -158,6 +175,7 @@ function ordering<C extends Signature>(
       ...(given.compactions > 0
         ? { restored: (s: View) => s.nodes.some((node) => node.id !== first && hasSnapshot(node)) }
         : {}),
+      ...(underWay > 1 ? { severalUnderWay: (s: View) => s.nodes.some(hasSeveralUnderWay) } : {}),
       /** Two nodes have proposed in one round. The arbiter's own proposal is decided at once. */
       ...(given.heartbeats > 0 && nodes.length > (given.consensus === "arbiter" ? 2 : 1)
         ? { rivals: (s: View) => s.nodes.filter(({ state }) => state?.volatile.hasProposed === true).length > 1 }
@@ -202,6 +220,11 @@ function roundOf<C extends Signature>({ state }: NodeView<Reporting<C>>): number
 
 function hasSnapshot<C extends Signature>({ disk }: NodeView<Reporting<C>>): boolean {
   return disk.snapshot !== null;
+}
+
+function hasSeveralUnderWay<C extends Signature>({ state }: NodeView<Reporting<C>>): boolean {
+  const sent = (state?.volatile.peers ?? []).flatMap(({ transfer }) => transfer?.sent ?? []);
+  return sent.some((of) => (of.type === "snapshot" ? of.end - of.wanted : of.starts.length - 1) > 1);
 }
 
 function isDeliveredEverywhere(

@@ -55,6 +55,7 @@ export default spec({
     announcements: choice("whether announcements of what is committed arrive", ["lost", "delivered"]),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
     batch: integer("entries per message, at most", { min: 1, max: 4, default: 4 }),
+    chunks: integer("chunks of a snapshot under way, at most", { min: 1, max: 2, default: 1 }),
     earlier: choice(
       "the disks at the start: empty; or as in Figure 8 of the Raft paper, where two leaders have left different entries",
       ["nothing", "figure-8"],
@@ -69,10 +70,12 @@ export default spec({
     const operators = nodes.slice(1, 1 + given.failovers);
     const targets = [second, third].slice(0, given.handovers);
     const isLost = given.announcements === "lost" ? isAnnouncement : () => false;
+    // The first heartbeat has to ask about the chunks, instead of giving the follower up.
+    const chunks = given.chunks > 1 ? { chunksInflightMax: given.chunks, resendAfterHeartbeats: 2 } : {};
     return cluster<FixedLeader, Histories>({
       nodes: nodesOf(
         nodes,
-        { silentHeartbeats: 1, entriesPerMessageMax: given.batch },
+        { silentHeartbeats: 1, entriesPerMessageMax: given.batch, ...chunks },
         isLost,
         given.earlier === "figure-8" ? afterTwoLeaders : undefined,
       ),
@@ -124,6 +127,10 @@ export default spec({
         /** A node gets a snapshot in place of entries. */
         ...(given.compactions > 0
           ? { restored: (s: View) => s.nodes.some(({ id, disk }) => id !== first && disk.snapshot !== null) }
+          : {}),
+        /** The leader has heard of a lost chunk. */
+        ...(given.chunks > 1 && given.losses > 0 && given.heartbeats > 0 && given.compactions > 0
+          ? { draining: (s: View) => s.nodes.some(isDraining) }
           : {}),
         /** A leader leads again after a restart. */
         ...(given.crashes > 0 && nodes.length < 4
@@ -177,6 +184,11 @@ function client(
 
 function leads({ state }: NodeView<FixedLeader>): boolean {
   return state !== null && view.isLeader(state);
+}
+
+function isDraining({ state }: NodeView<FixedLeader>): boolean {
+  const role = state?.volatile.role;
+  return role?.type === "leader" && role.progress.some((of) => of.type === "snapshot" && of.isDraining === true);
 }
 
 function leadsAndCommits({ state }: NodeView<FixedLeader>): boolean {

@@ -1,30 +1,15 @@
-/**
- * Decisions for a node that was away. It asks, and gets the messages of earlier rounds, or a snapshot chunk by chunk. The node
- * that answers remembers nothing, and the question is repeated after `resendAfterHeartbeats`.
- */
+/** A node that was away asks for the decisions that it lacks, and gets the messages of earlier rounds, or a snapshot: see transfer.ts. */
 
-import { allChunks, append, chunkCount, emptyLog, entryAt, lastIndex } from "../log/index.ts";
-import { NO_CHUNKS, slice, withChunks } from "../log/index.ts";
+import { allChunks, append, chunkCount, emptyLog, lastIndex, NO_CHUNKS, withChunks } from "../log/index.ts";
 import type { NodeId, Signature } from "../protocol.ts";
 import { isGone } from "./coordinator.ts";
 import { andThen, send, unchanged, withVolatile } from "./effects.ts";
 import { positionAfter } from "./position.ts";
 import { deliver, enterRound, outputsOf } from "./round.ts";
 import { spreadAfterTakeover } from "./spread.ts";
-import type {
-  Behind,
-  CatchUp,
-  Context,
-  Decisions,
-  Entry,
-  Index,
-  RoundsDurable,
-  RoundsEffect,
-  RoundsState,
-  RoundsStep,
-  SnapshotChunk,
-} from "./types.ts";
-import { fitting } from "./undelivered.ts";
+import { LOST_TIMES } from "./transfer.ts";
+import type { Behind, CatchUp, Context, Decisions, Entry, RoundsConfig, RoundsEffect } from "./types.ts";
+import type { RoundsState, RoundsStep, SnapshotChunk } from "./types.ts";
 
 /**
  * Asks the node `from`, which is in the round `latest`, for what this node lacks. It asks one node at a time, and another one or
@@ -49,15 +34,35 @@ export function askAgain<C extends Signature>(state: RoundsState<C>, node: NodeI
   return { state, effects: catchUp?.node === node ? ask(state, node, catchUp.snapshot).effects : [] };
 }
 
+/** Counts a heartbeat without an answer. A node that has begun to answer is asked again several times before it is given up. */
+export function waitLonger<C extends Signature>({ config }: Context<C>, state: RoundsState<C>): RoundsStep<C> {
+  const { catchUp, peers } = state.volatile;
+  if (catchUp === null) return unchanged(state);
+  const max = heartbeatsMax(config, catchUp);
+  // If no node is heard, the one that answers is not to blame.
+  const isCutOff = catchUp.isAnswering === true && peers.every(({ node }) => isGone(config, state.volatile, node));
+  const silent = Math.min(catchUp.silent + 1, max);
+  const next = withVolatile(state, {
+    catchUp: { ...catchUp, silent: isCutOff && catchUp.snapshot !== null ? 0 : silent },
+  });
+  return silent < max && silent % config.resendAfterHeartbeats === 0 ? askAgain(next, catchUp.node) : unchanged(next);
+}
+
+function heartbeatsMax({ resendAfterHeartbeats }: RoundsConfig<unknown>, { isAnswering }: CatchUp): number {
+  return resendAfterHeartbeats * (isAnswering === true ? 2 * LOST_TIMES : 1);
+}
+
 /** A snapshot gets more time, since another node would send its own from the start. */
 function isAnswerExpected<C extends Signature>(
   { config }: Context<C>,
   state: RoundsState<C>,
-  { node, silent, snapshot }: CatchUp,
+  catchUp: CatchUp,
 ): boolean {
+  const { node, silent, snapshot } = catchUp;
   // After a start, nodes count as gone until their first heartbeat.
-  const isLost = snapshot === null && silent > 0 && isGone(config, state.volatile, node);
-  return !isLost && silent < config.resendAfterHeartbeats;
+  const isLost =
+    silent >= (snapshot === null ? 1 : config.resendAfterHeartbeats) && isGone(config, state.volatile, node);
+  return !isLost && silent < heartbeatsMax(config, catchUp);
 }
 
 function ask<C extends Signature>(state: RoundsState<C>, node: NodeId, snapshot: CatchUp["snapshot"]): RoundsStep<C> {
@@ -71,52 +76,11 @@ function ask<C extends Signature>(state: RoundsState<C>, node: NodeId, snapshot:
   return { state: withVolatile(state, { catchUp: { node, silent: 0, snapshot } }), effects: [send<C>(node, behind)] };
 }
 
-/** Sends whole rounds, since a node can only take part in a round if it has everything from before. */
-export function onBehind<C extends Signature>(
-  { config }: Context<C>,
-  state: RoundsState<C>,
-  from: NodeId,
-  { round, index, snapshot: has }: Behind,
-): RoundsStep<C> {
-  const { log, snapshot, instance } = state.durable;
-  const latest = instance.round;
-  if (round >= latest || index > lastIndex(log)) return unchanged(state);
-  if (index >= log.before) {
-    const some = fitting(config, slice(log, index + 1, Math.min(lastIndex(log), index + config.messagesPerRoundMax)));
-    const { through, next } = endOfRound<C>(state.durable, index + some.length);
-    const entries = slice(log, index + 1, through);
-    return { state, effects: [send<C>(from, { type: "decisions", round, next, latest, entries })] };
-  }
-  if (snapshot === null) return unchanged(state);
-  const { chunks, ...about } = snapshot;
-  const at = has?.index === snapshot.index ? has.chunks : 0;
-  const chunk = chunks[at];
-  if (chunk === undefined) return unchanged(state);
-  const { through, next } = endOfRound<C>(state.durable, snapshot.index);
-  const entries = at === chunks.length - 1 ? slice(log, snapshot.index + 1, through) : [];
-  const message = {
-    type: "snapshot",
-    snapshot: about,
-    at,
-    count: chunks.length,
-    chunk,
-    next,
-    latest,
-    entries,
-  } as const;
-  return { state, effects: [send<C>(from, message)] };
-}
-
-/** The last index of the round that has decided the message at `index`, and the round that follows it. */
-function endOfRound<C extends Signature>(
-  { log, snapshot, instance }: RoundsDurable<C>,
-  index: Index,
-): { readonly through: Index; readonly next: number } {
-  const last = lastIndex(log);
-  const roundAt = (at: Index): number => (at > log.before ? entryAt(log, at).round : (snapshot?.round ?? 0));
-  let through = index;
-  while (through < last && roundAt(through + 1) === roundAt(index)) through += 1;
-  return { through, next: through === last ? instance.round : roundAt(through) + 1 };
+/** The node that was just asked has answered before. It has more under way, which another node would send a second time. */
+function stayWithNode<C extends Signature>({ config }: Context<C>, state: RoundsState<C>): RoundsStep<C> {
+  const { catchUp } = state.volatile;
+  const stays = catchUp !== null && config.underWay !== undefined;
+  return unchanged(stays ? withVolatile(state, { catchUp: { ...catchUp, isAnswering: true } }) : state);
 }
 
 /** Decisions that this node has asked for, or that arrive late. */
@@ -127,7 +91,11 @@ export function onDecisions<C extends Signature>(
   { round, next, latest, entries }: Decisions,
 ): RoundsStep<C> {
   if (round !== state.durable.instance.round) return unchanged(state);
-  return andThen(deliver(context, state, entries, next), (caughtUp) => askFor(context, caughtUp, from, latest));
+  return andThen(
+    deliver(context, state, entries, next),
+    (caughtUp) => askFor(context, caughtUp, from, latest),
+    (asked) => stayWithNode(context, asked),
+  );
 }
 
 /** The next chunk of a snapshot. The last one replaces the log. */
@@ -140,11 +108,16 @@ export function onSnapshotChunk<C extends Signature>(
   const { durable, volatile } = state;
   const { catchUp } = volatile;
   const { index } = about;
-  if (next <= durable.instance.round || catchUp?.node !== from) return unchanged(state);
+  if (next <= durable.instance.round || catchUp === null) return unchanged(state);
+  // On a slow line, another node has been asked by the time of the first chunk.
+  const takesAny = context.config.underWay !== undefined && catchUp.snapshot === null && catchUp.isAnswering !== true;
+  if (catchUp.node !== from && !takesAny) return unchanged(state);
   const earlier = catchUp.snapshot?.index === index ? catchUp.snapshot : NO_CHUNKS;
   if (at !== chunkCount(earlier)) return unchanged(state);
   const received = withChunks(earlier, [chunk]);
-  if (chunkCount(received) < count) return ask(state, from, { index, ...received });
+  if (chunkCount(received) < count) {
+    return andThen(ask(state, from, { index, ...received }), (asked) => stayWithNode(context, asked));
+  }
   const chunks = allChunks(received);
   const snapshot = { ...about, chunks };
   const log = append(emptyLog<Entry>(index), entries);
@@ -161,5 +134,6 @@ export function onSnapshotChunk<C extends Signature>(
     enterRound(context, restored, next, outputs),
     (entered) => spreadAfterTakeover(context, state, entered),
     (entered) => askFor(context, entered, from, latest),
+    (asked) => stayWithNode(context, asked),
   );
 }

@@ -1,5 +1,5 @@
 import type { NodeId } from "../protocol.ts";
-import type { RoundsConfig } from "./types.ts";
+import type { RoundsConfig, UnderWay } from "./types.ts";
 
 /** The options of `roundsConfig`. K is the configuration of the consensus. */
 export type RoundsOptions<K> = {
@@ -33,13 +33,24 @@ export type RoundsOptions<K> = {
    * few for a busy node if that number of heartbeats is high.
    */
   readonly resendsAll?: boolean;
+  /**
+   * How much may be under way to a node that was away. Links should then keep the order of messages, and losses should be reported:
+   * otherwise an answer is only sent again after four times `resendAfterHeartbeats`. By default the node gets one message for each round
+   * trip, and may never catch up while clients write.
+   */
+  readonly underWay?: UnderWay;
+  /**
+   * Whether a node only tries to become the coordinator if it hears a majority, and none that is ahead. By default one that was cut off
+   * takes the role when it returns, and all clients wait for it. Needs `goneAfterHeartbeats` of at least 2.
+   */
+  readonly claimsIfCurrent?: boolean;
 };
 
 /**
  * The configuration of the node `self` for total order broadcast from consensus.
  *
  * @throws RangeError if `self` is not among the nodes, if a node is named twice, if a number is not a positive safe integer, or if
- *   `goneAfterHeartbeats` is above `silentHeartbeats`
+ *   `goneAfterHeartbeats` is above `silentHeartbeats`, or too low for `claimsIfCurrent`
  */
 export function roundsConfig<K>(options: RoundsOptions<K>): RoundsConfig<K> {
   const { self, consensus, messagesPerRoundMax = 256, bytesPerRoundMax = null } = options;
@@ -48,16 +59,21 @@ export function roundsConfig<K>(options: RoundsOptions<K>): RoundsConfig<K> {
   const twice = nodes.find((node, at) => node === nodes[at - 1]);
   if (twice !== undefined) throw new RangeError(`Node ${twice} is named twice.`);
   if (!nodes.includes(self)) throw new RangeError(`Node ${self} is not among the nodes: ${nodes.join(", ")}.`);
-  const { goneAfterHeartbeats } = options;
+  const { goneAfterHeartbeats, underWay, claimsIfCurrent = false } = options;
   const optional = goneAfterHeartbeats === undefined ? {} : { goneAfterHeartbeats };
   const limits = { messagesPerRoundMax, undeliveredMax, silentHeartbeats, resendAfterHeartbeats, ...optional };
   const numbers = bytesPerRoundMax === null ? limits : { ...limits, bytesPerRoundMax };
-  for (const [name, number] of Object.entries(numbers)) {
+  for (const [name, number] of Object.entries({ ...numbers, ...underWay })) {
     if (Number.isSafeInteger(number) && number >= 1) continue;
     throw new RangeError(`${name} is ${number}, and has to be a safe integer of at least 1.`);
   }
   if ((goneAfterHeartbeats ?? 0) > silentHeartbeats) {
     throw new RangeError(`goneAfterHeartbeats has to be at most silentHeartbeats, which is ${silentHeartbeats}.`);
+  }
+  if (claimsIfCurrent && (goneAfterHeartbeats ?? 0) < 2) {
+    throw new RangeError(
+      "claimsIfCurrent needs goneAfterHeartbeats of at least 2, to tell whether a majority is heard.",
+    );
   }
   return {
     self,
@@ -66,5 +82,7 @@ export function roundsConfig<K>(options: RoundsOptions<K>): RoundsConfig<K> {
     ...limits,
     bytesPerRoundMax,
     ...(options.resendsAll === true ? { resendsAll: true } : {}),
+    ...(underWay === undefined ? {} : { underWay }),
+    ...(claimsIfCurrent ? { claimsIfCurrent } : {}),
   };
 }

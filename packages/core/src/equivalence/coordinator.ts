@@ -3,6 +3,7 @@
  * wait for a while, one a little longer than the next.
  */
 
+import { lastIndex } from "../log/index.ts";
 import type { NodeId, Signature } from "../protocol.ts";
 import type { RoundsConfig, RoundsState, RoundsVolatile } from "./types.ts";
 
@@ -26,7 +27,17 @@ export function shouldCoordinate<C extends Signature>(
   config: RoundsConfig<C["config"]>,
   state: RoundsState<C>,
 ): boolean {
-  return isProposer(config, state) && !coordinates(config, state);
+  return (
+    isProposer(config, state) &&
+    !coordinates(config, state) &&
+    (config.claimsIfCurrent !== true || isCurrent(config, state))
+  );
+}
+
+/** Whether this node hears a majority, and none that has a longer log. Otherwise the others may be making progress without it. */
+function isCurrent<C extends Signature>(config: RoundsConfig<unknown>, { durable, volatile }: RoundsState<C>): boolean {
+  const heard = volatile.peers.filter(({ node }) => !isGone(config, volatile, node));
+  return heard.length + 1 > config.nodes.length / 2 && heard.every(({ index }) => index <= lastIndex(durable.log));
 }
 
 /** Whether so many heartbeats of `node` are missing that it is not waited for. */

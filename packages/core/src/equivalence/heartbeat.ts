@@ -3,13 +3,14 @@
 import { lastIndex } from "../log/index.ts";
 import type { NodeId, Signature } from "../protocol.ts";
 import { isSame } from "../plain/same.ts";
-import { askFor } from "./catch-up.ts";
+import { askFor, waitLonger } from "./catch-up.ts";
 import { timeoutOf, shouldCoordinate } from "./coordinator.ts";
 import { andThen, sendToOthers, unchanged, withVolatile } from "./effects.ts";
 import { broadcast } from "./requests.ts";
 import { propose } from "./round.ts";
 import { spreadAgain } from "./spread.ts";
-import type { Alive, CatchUp, Context, RoundsConfig, RoundsState, RoundsStep } from "./types.ts";
+import { withOlderTransfers } from "./transfer.ts";
+import type { Alive, Context, RoundsConfig, RoundsState, RoundsStep } from "./types.ts";
 
 /** The timer `heartbeat`: counts the time without progress, and proposes or takes over if it was too long. */
 export function onHeartbeat<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {
@@ -18,11 +19,11 @@ export function onHeartbeat<C extends Signature>(context: Context<C>, state: Rou
   const next = withVolatile(state, {
     waited: waitedLonger(config, state),
     peers: volatile.peers.map((peer) => ({ ...peer, silent: Math.min(peer.silent + 1, config.silentHeartbeats) })),
-    catchUp: waitingLonger(config, volatile.catchUp),
   });
   const alive = { type: "alive", round: durable.instance.round, index: lastIndex(durable.log) } as const;
   return andThen(
     { state: next, effects: [{ type: "setTimer", timer: "heartbeat" }, ...sendToOthers(context, alive)] },
+    (waiting) => waitLonger(context, withOlderTransfers(context, waiting)),
     (waiting) => spreadAgain(context, waiting),
     (waiting) => takeOver(context, waiting),
     (waiting) => propose(context, waiting),
@@ -35,10 +36,6 @@ function waitedLonger<C extends Signature>(
 ): number {
   const { node } = position.coordinator;
   return node === config.self ? 0 : Math.min(waited + 1, timeoutOf(config, node));
-}
-
-function waitingLonger({ resendAfterHeartbeats }: RoundsConfig<unknown>, catchUp: CatchUp | null): CatchUp | null {
-  return catchUp === null ? null : { ...catchUp, silent: Math.min(catchUp.silent + 1, resendAfterHeartbeats) };
 }
 
 function takeOver<C extends Signature>(context: Context<C>, state: RoundsState<C>): RoundsStep<C> {
@@ -60,7 +57,7 @@ export function onAlive<C extends Signature>(
   const { peers, position, undelivered, waited } = state.volatile;
   const isProgress = from === position.coordinator.node && undelivered.length === 0;
   const heard = withVolatile(state, {
-    peers: peers.map((peer) => (peer.node === from ? { node: from, index, silent: 0 } : peer)),
+    peers: peers.map((peer) => (peer.node === from ? { ...peer, index, silent: 0 } : peer)),
     waited: isProgress ? 0 : waited,
   });
   return askFor(context, heard, from, round);

@@ -8,6 +8,7 @@ import { askAgain } from "./catch-up.ts";
 import { andThen, send } from "./effects.ts";
 import { onConsensusTimeout } from "./round.ts";
 import { ownSpreads } from "./spread.ts";
+import { answerAgain } from "./transfer.ts";
 import type { Context, ReportLoss, RoundsEffect, RoundsState, RoundsStep } from "./types.ts";
 
 export function onReportLoss<C extends Signature>(
@@ -19,7 +20,11 @@ export function onReportLoss<C extends Signature>(
   // All of them, since the receiver has ignored those after the gap.
   const own = ownSpreads(context, state).map((spread) => send<C>(node, spread));
   const effects = isPeer ? [...own, ...consensusMessages(context, state, node)] : [];
-  return andThen({ state, effects }, (sent) => askAgain(sent, node));
+  return andThen(
+    { state, effects },
+    (sent) => askAgain(sent, node),
+    (sent) => answerAgain(context, sent, node),
+  );
 }
 
 /** A timer that changes nothing only repeats messages. Those for `to` are sent now, and the timer runs on. */

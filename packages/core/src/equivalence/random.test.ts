@@ -27,6 +27,13 @@ type PaxosRounds = Rounds<Paxos, ReportLoss>;
 const SMALL = { messagesPerRoundMax: 3, undeliveredMax: 15, silentHeartbeats: 2 };
 const WITH_GONE = { ...SMALL, resendAfterHeartbeats: 3, goneAfterHeartbeats: 1 };
 const RESENDING_ALL = { ...WITH_GONE, resendsAll: true };
+const AS_IN_THE_NODE = {
+  ...RESENDING_ALL,
+  silentHeartbeats: 3,
+  goneAfterHeartbeats: 2,
+  underWay: { inflightMax: 2, chunksInflightMax: 2 },
+  claimsIfCurrent: true,
+};
 
 const three: Case<PaxosRounds> = { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), SMALL) };
 const clusters: readonly (readonly [string, Case<PaxosRounds>])[] = [
@@ -40,6 +47,10 @@ const clusters: readonly (readonly [string, Case<PaxosRounds>])[] = [
   [
     "three nodes that resend all their messages",
     { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), RESENDING_ALL) },
+  ],
+  [
+    "three nodes with several answers under way",
+    { subject, members: roundsMembers(paxosMembers(["a", "b", "c"]), AS_IN_THE_NODE) },
   ],
   ["five nodes", { subject, members: roundsMembers(paxosMembers(["a", "b", "c", "d", "e"])) }],
 ];

@@ -3,13 +3,14 @@
 import type { ConsensusProtocol } from "../consensus/index.ts";
 import { emptyLog, firstIndex, lastIndex, slice } from "../log/index.ts";
 import type { Input, NodeId, Protocol, Signature } from "../protocol.ts";
-import { askFor, onBehind, onDecisions, onSnapshotChunk } from "./catch-up.ts";
+import { askFor, onDecisions, onSnapshotChunk } from "./catch-up.ts";
 import { andThen, unchanged, withVolatile } from "./effects.ts";
 import { onAlive, onHeartbeat } from "./heartbeat.ts";
 import { onReportLoss } from "./loss.ts";
 import { firstPosition, positionAfter } from "./position.ts";
 import { onRequest } from "./requests.ts";
 import { afterConsensus, inConsensus, onConsensusTimeout, outputsOf, propose } from "./round.ts";
+import { onBehind } from "./transfer.ts";
 import type {
   ConsensusMessage,
   Context,

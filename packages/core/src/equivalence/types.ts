@@ -1,6 +1,7 @@
 /** The types of total order broadcast from consensus. */
 
 import type { ConsensusProtocol } from "../consensus/index.ts";
+import type { ChunkLimits } from "../leader-log/index.ts";
 import type { Log, ReceivedChunks } from "../log/index.ts";
 import type { Plain } from "../plain/plain.ts";
 import type { Effect, NodeId, Signature, State, Step } from "../protocol.ts";
@@ -68,7 +69,30 @@ export type RoundsDurable<C extends Signature> = {
 };
 
 /** The knowledge of this node about another one: the last index of its log, and the heartbeats since its last one. */
-export type Peer = { readonly node: NodeId; readonly index: Index; readonly silent: number };
+export type Peer = {
+  readonly node: NodeId;
+  readonly index: Index;
+  readonly silent: number;
+  /** Only with the option `underWay`, and for a while after the node has asked for what it lacks. */
+  readonly transfer?: Transfer;
+};
+
+/** The last question of a node that showed progress, the heartbeats since then, and the answers that are under way to it. */
+export type Transfer = { readonly asked: Behind; readonly waited: number; readonly sent: Sent };
+
+/** A round, and the index of the last message before it. */
+export type RoundStart = { readonly round: number; readonly index: Index };
+
+/**
+ * - decisions: a message from each of `starts` to the next
+ * - snapshot: the chunks from `wanted` up to `end`, which is not among them, of the snapshot at `index`
+ */
+export type Sent =
+  | { readonly type: "decisions"; readonly starts: readonly RoundStart[] }
+  | { readonly type: "snapshot"; readonly index: Index; readonly wanted: number; readonly end: number };
+
+/** The limits for unanswered messages with decisions, and for unanswered chunks: see `FlowOptions`. */
+export type UnderWay = ChunkLimits & { readonly inflightMax: number };
 
 /**
  * This node lacks decisions, and has asked `node` for them. `silent` counts the heartbeats since its last answer. `snapshot` is
@@ -78,6 +102,8 @@ export type CatchUp = {
   readonly node: NodeId;
   readonly silent: number;
   readonly snapshot: (ReceivedChunks & { readonly index: Index }) | null;
+  /** Only with the option `underWay`: `node` has begun to answer. */
+  readonly isAnswering?: true;
 };
 
 export type RoundsVolatile<C extends Signature> = {
@@ -172,6 +198,8 @@ export type RoundsConfig<K> = {
   readonly resendAfterHeartbeats: number;
   readonly goneAfterHeartbeats?: number;
   readonly resendsAll?: boolean;
+  readonly underWay?: UnderWay;
+  readonly claimsIfCurrent?: boolean;
 };
 
 /**

@@ -2,6 +2,7 @@
 
 import { lastIndex, slice } from "../log/index.ts";
 import type { Log } from "../log/index.ts";
+import { isRecord } from "../plain/plain.ts";
 import type { Plain } from "../plain/plain.ts";
 import { sizeOf } from "../plain/size.ts";
 
@@ -20,18 +21,28 @@ export type FlowOptions = {
    * of chunks: a chunk that overtakes another is refused, and has to be sent again.
    */
   readonly chunksInflightMax?: number;
+  /**
+   * No further chunk is sent while the unanswered ones have this size together, by `sizeOf`. A chunk that only stands for data on a disk
+   * can state their size in a field `bytes`. With this limit, the first chunk is sent alone. Unlimited by default.
+   */
+  readonly chunkBytesInflightMax?: number;
   /** The maximal number of uncommitted entries at a leader that accepts more, unless there are none. Default: 4096. */
   readonly uncommittedMax?: number;
 };
 
-/** All of the options. */
-export type FlowLimits = Readonly<Required<FlowOptions>>;
+/** The options with their defaults. */
+export type FlowLimits = Required<Omit<FlowOptions, "chunkBytesInflightMax">> &
+  Pick<FlowOptions, "chunkBytesInflightMax">;
+
+/** The limits for the chunks of a snapshot that are under way. */
+export type ChunkLimits = Pick<FlowLimits, "chunksInflightMax" | "chunkBytesInflightMax">;
 
 /** @throws RangeError if a limit is not a positive safe integer */
 export function flowLimits(options: FlowOptions): FlowLimits {
   const { entriesPerMessageMax = 256, bytesPerMessageMax = null, inflightMax = 64 } = options;
-  const { chunksInflightMax = 1, uncommittedMax = 4096 } = options;
-  const limits = { entriesPerMessageMax, inflightMax, chunksInflightMax, uncommittedMax };
+  const { chunksInflightMax = 1, chunkBytesInflightMax, uncommittedMax = 4096 } = options;
+  const optional = chunkBytesInflightMax === undefined ? {} : { chunkBytesInflightMax };
+  const limits = { entriesPerMessageMax, inflightMax, chunksInflightMax, uncommittedMax, ...optional };
   assertPositive(bytesPerMessageMax === null ? limits : { ...limits, bytesPerMessageMax });
   return { ...limits, bytesPerMessageMax };
 }
@@ -56,6 +67,23 @@ export function batch<E extends Plain>(
   let bytes = 0;
   const end = entries.findIndex((entry) => (bytes += sizeOf(entry)) > bytesPerMessageMax);
   return end === -1 ? entries : entries.slice(0, Math.max(1, end));
+}
+
+/** The number after the last chunk that may be under way while the receiver waits for the chunk `wanted`. */
+export function chunksEnd(limits: ChunkLimits, chunks: readonly Plain[], wanted: number): number {
+  const { chunksInflightMax, chunkBytesInflightMax } = limits;
+  const endMax = Math.min(wanted + chunksInflightMax, chunks.length);
+  if (chunkBytesInflightMax === undefined) return endMax;
+  // The beginning is often sent several times: each end of a new connection reports its losses.
+  if (wanted === 0) return Math.min(1, endMax);
+  let end = Math.min(wanted, endMax);
+  for (let bytes = 0; end < endMax && bytes < chunkBytesInflightMax; end++) bytes += sizeOfChunk(chunks[end] ?? null);
+  return end;
+}
+
+function sizeOfChunk(chunk: Plain): number {
+  const stated = isRecord(chunk) ? chunk["bytes"] : undefined;
+  return typeof stated === "number" && stated >= 0 ? stated : sizeOf(chunk);
 }
 
 /**

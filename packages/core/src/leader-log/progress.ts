@@ -10,12 +10,19 @@ import type { CompactedLog, LogSnapshot } from "./epochs.ts";
  *
  * - probe: the leader searches for the last index at which the logs agree, and asks whether they do at `after`
  * - stream: the logs agree up to `match`. `sent` has the last index of each unanswered message, and the next one follows it
- * - snapshot: the follower lacks compacted entries. `chunk` is the next chunk that it needs, and `sent` the next one to send
+ * - snapshot: the follower lacks compacted entries. `chunk` is the next chunk that it needs, and `sent` the next one to send. While
+ *   `isDraining`, none is sent: chunks were lost, and answers to earlier questions may still report that
  */
 export type Progress<S extends LogSnapshot = LogSnapshot> =
   | Probe
   | (ProgressBase & { readonly type: "stream"; readonly sent: readonly number[] })
-  | (ProgressBase & { readonly type: "snapshot"; readonly snapshot: S; readonly chunk: number; readonly sent: number });
+  | (ProgressBase & {
+      readonly type: "snapshot";
+      readonly snapshot: S;
+      readonly chunk: number;
+      readonly sent: number;
+      readonly isDraining?: true;
+    });
 
 type Probe = ProgressBase & { readonly type: "probe"; readonly after: number };
 

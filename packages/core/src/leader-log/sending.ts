@@ -5,7 +5,7 @@ import { lastIndex } from "../log/index.ts";
 import type { Plain } from "../plain/plain.ts";
 import { epochAt } from "./epochs.ts";
 import type { CompactedLog, EpochEntry, LogSnapshot } from "./epochs.ts";
-import { batch } from "./flow.ts";
+import { batch, chunksEnd } from "./flow.ts";
 import type { FlowLimits } from "./flow.ts";
 import { asProbe, asSnapshot, lastSent } from "./progress.ts";
 import type { Progress, ProgressBase } from "./progress.ts";
@@ -66,7 +66,7 @@ export function flow<E extends EpochEntry, M, S extends LogSnapshot>(
     }
     case "snapshot": {
       const { snapshot, chunk } = progress;
-      const end = Math.min(chunk + limits.chunksInflightMax, snapshot.chunks.length);
+      const end = progress.isDraining === true ? chunk : chunksEnd(limits, snapshot.chunks, chunk);
       for (let next = progress.sent; next < end; next++) {
         messages.push(outbox.chunks(snapshot, next, snapshot.chunks.slice(next, next + 1)));
       }
@@ -105,9 +105,27 @@ export function chunksFor<E extends EpochEntry, M, S extends LogSnapshot>(
   if (progress.type !== "snapshot" || index !== progress.snapshot.index || chunk > progress.snapshot.chunks.length) {
     return { progress, messages: [] };
   }
-  if (isLost) return flow(outbox, { ...progress, chunk, sent: chunk });
+  const { isDraining = false, ...sending } = progress;
+  if (isLost) return afterLoss(outbox, sending, chunk, isDraining);
   const next = { chunk: Math.max(progress.chunk, chunk), sent: Math.max(progress.sent, chunk) };
-  return flow(outbox, { ...progress, ...next });
+  return flow(outbox, { ...sending, ...next });
+}
+
+/**
+ * Each question that was sent after a lost chunk reports the loss. If each report brought many chunks again, a slow line would carry
+ * little else. So they wait for the answer to a new question, which comes after all these reports.
+ */
+function afterLoss<E extends EpochEntry, M, S extends LogSnapshot>(
+  outbox: Outbox<E, M, S>,
+  progress: Extract<Progress<S>, { readonly type: "snapshot" }>,
+  chunk: number,
+  wasDraining: boolean,
+): Sending<M, S> {
+  // A follower that has nothing of an earlier snapshot would need the present one after it.
+  const snapshot = (chunk === 0 ? outbox.held.snapshot : null) ?? progress.snapshot;
+  const again = { ...progress, snapshot, chunk, sent: chunk };
+  if (outbox.limits.chunksInflightMax === 1) return flow(outbox, again);
+  return { progress: { ...again, isDraining: true }, messages: wasDraining ? [] : [question(outbox, again)] };
 }
 
 function entriesAfter<E extends EpochEntry, M, S extends LogSnapshot>(

@@ -4,7 +4,7 @@
  * may crash. Within an epoch, an acceptor gets the slots without which it can't lead: see `offerSnapshot`.
  */
 
-import { batch } from "../leader-log/index.ts";
+import { batch, chunksEnd } from "../leader-log/index.ts";
 import { allChunks, append, chunkCount, emptyLog, lastIndex, NO_CHUNKS } from "../log/index.ts";
 import { slice, truncateAfter, withChunks } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
@@ -78,7 +78,7 @@ function chunksOf(
   { index, chunks, group }: Required<Snapshot>,
 ): readonly Send<MultiPaxos>[] {
   const first = asked.snapshot === index ? asked.chunks : 0;
-  const next = chunks.slice(first, first + config.chunksInflightMax);
+  const next = chunks.slice(first, chunksEnd(config, chunks, first));
   return next.map((data, at) => {
     const place = { index, group, chunk: first + at, count: chunks.length };
     return send(config, state, to, { type: "chosenSnapshot", ...place, data, isLast: at === next.length - 1 });

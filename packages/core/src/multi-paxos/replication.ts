@@ -1,7 +1,7 @@
 /** The leader's messages to the acceptors: proposals, snapshots and heartbeats. */
 
 import { invariant } from "../assert.ts";
-import { batch } from "../leader-log/index.ts";
+import { batch, chunksEnd } from "../leader-log/index.ts";
 import { lastIndex, slice } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
 import { othersOf } from "./config.ts";
@@ -137,12 +137,13 @@ function overdueAt({ resendAfterHeartbeats }: Config, { round }: Leader): number
   return round + resendAfterHeartbeats;
 }
 
-/** The leader keeps the snapshot that it sends, even if it compacts its log again. */
+/** The leader keeps the snapshot that it sends, even if it compacts its log again, unless it has to begin again anyway. */
 function sendChunks(config: Config, state: MultiPaxosState, leader: Leader, progress: Transfer): Sending {
-  const { snapshot, chunk, node } = progress;
+  const { chunk, node } = progress;
+  const snapshot = (chunk === 0 && progress.sent === 0 ? state.durable.snapshot : null) ?? progress.snapshot;
   const { index, chunks } = snapshot;
   const first = Math.max(progress.sent, chunk);
-  const next = chunks.slice(first, chunk + config.chunksInflightMax);
+  const next = chunks.slice(first, chunksEnd(config, chunks, chunk));
   if (next.length === 0) return { progress, messages: [] };
   const messages = next.map((data, at) => {
     return send(config, state, node, { type: "install", index, chunk: first + at, count: chunks.length, data }, "now");
@@ -150,7 +151,7 @@ function sendChunks(config: Config, state: MultiPaxosState, leader: Leader, prog
   // Further chunks don't put off what a reported loss has made overdue. With one heartbeat to wait, that would not matter.
   const isDoubted = config.resendAfterHeartbeats > 1 && first > chunk && progress.overdue <= leader.round;
   const overdue = isDoubted ? progress.overdue : overdueAt(config, leader);
-  return { progress: { ...progress, sent: first + next.length, overdue }, messages };
+  return { progress: { ...progress, snapshot, sent: first + next.length, overdue }, messages };
 }
 
 /** The acceptor has answered the round `answered`. What it should have acknowledged before is sent again, and nothing else. */

@@ -1,6 +1,6 @@
 /** Sending a snapshot in chunks: the paper, section 7; Figure 13. */
 
-import { flowLimits } from "../leader-log/index.ts";
+import { chunksEnd, flowLimits } from "../leader-log/index.ts";
 import type { Send } from "../protocol.ts";
 import { send } from "./effects.ts";
 import { invariantIn } from "./invariant.ts";
@@ -67,7 +67,7 @@ export function onChunkRequested(
   if (chunk === progress.chunk || chunk >= count) return { progress, messages: [] };
   if (chunk < progress.chunk) return sendChunk(config, state, { ...progress, chunk });
   const first = Math.max(chunk, progress.chunk + progress.ahead + 1);
-  const end = Math.max(first, Math.min(chunk + flowLimits(config).chunksInflightMax, count));
+  const end = Math.max(first, chunksEnd(flowLimits(config), progress.snapshot.chunks, chunk));
   const messages: Send<Raft>[] = [];
   for (let next = first; next < end; next++) messages.push(messageOf(config, state, progress, next));
   return { progress: { ...progress, chunk, ahead: end - 1 - chunk, unansweredHeartbeats: 0 }, messages };

@@ -226,7 +226,7 @@ export type RaftConfig = Omit<FlowLimits, LaterLimit> & {
   readonly resendAfterHeartbeats?: number;
 } & Pick<FlowOptions, LaterLimit>;
 
-type LaterLimit = "bytesPerMessageMax" | "chunksInflightMax";
+type LaterLimit = "bytesPerMessageMax" | "chunksInflightMax" | "chunkBytesInflightMax";
 
 /** Raft. Ongaro, "Consensus: Bridging Theory and Practice" (2014). */
 export interface Raft extends Signature {

@@ -67,7 +67,8 @@ function onBehind(config: Config, state: VrState, from: NodeId, { isHeartbeat, i
   return unchanged(withRole(state, { ...role, waited }));
 }
 
-function withoutWaiting(state: VrState): VrStep {
+/** Nothing is overdue at this backup. */
+export function withoutWaiting(state: VrState): VrStep {
   const { role } = state.volatile;
   return unchanged(role.type === "backup" ? withRole(state, { ...role, waited: 0 }) : state);
 }

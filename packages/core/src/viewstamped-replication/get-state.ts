@@ -1,6 +1,6 @@
 /** State transfer, section 5.2: a node asks another one for the log that it lacks, and gets it in messages of bounded size. */
 
-import { batch, ownerOf } from "../leader-log/index.ts";
+import { batch, chunksEnd, ownerOf } from "../leader-log/index.ts";
 import { chunkCount, lastIndex, NO_CHUNKS } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
 import { isNormal, leaderOf, send, unchanged, withRole, withTransfer } from "./effects.ts";
@@ -84,7 +84,7 @@ function chunksOf(
   { index, view: indexView, group, chunks }: Snapshot,
 ): readonly Send<ViewstampedReplication>[] {
   const first = message.snapshot === index ? message.chunks : 0;
-  const next = chunks.slice(first, first + config.chunksInflightMax);
+  const next = chunks.slice(first, chunksEnd(config, chunks, first));
   return next.map((data, at) => {
     const isLast = at === next.length - 1;
     const place = { index, indexView, group, chunk: first + at, count: chunks.length };

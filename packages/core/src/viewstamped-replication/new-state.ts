@@ -3,7 +3,7 @@
 import { readablesUpTo } from "../leader-log/index.ts";
 import { allChunks, chunkCount, emptyLog, NO_CHUNKS, withChunks } from "../log/index.ts";
 import type { NodeId } from "../protocol.ts";
-import { acknowledge } from "./backup.ts";
+import { acknowledge, withoutWaiting } from "./backup.ts";
 import { andThen, isNormal, unchanged, withTransfer } from "./effects.ts";
 import { becomeNormal, commitTo, holds, withEntries } from "./entries.ts";
 import { groupOf } from "./epochs.ts";
@@ -63,7 +63,7 @@ export function onNewSnapshot(config: Config, state: VrState, from: NodeId, mess
     return andThen(install(withTransfer(state, after), snapshot), more);
   }
   const kept = withTransfer(state, { ...transfer, incoming: { index, ...received } });
-  return isLast ? more(kept) : unchanged(kept);
+  return isLast ? more(kept) : withoutWaiting(kept);
 }
 
 /** The snapshot replaces the whole log. */

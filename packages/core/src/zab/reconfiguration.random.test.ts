@@ -108,7 +108,7 @@ test("nodes that join and leave keep the properties, and deliver again once the 
 
 test("the runs include many changes, and leaders that lose their votes", () => {
   const required = { changes: 1, takeOver: 0.5, commands: 30, snap: 0.5 };
-  expect(rareSights(cluster, required, { runs: 10, lengthMax: 1000 })).toEqual([]);
+  expect(rareSights(cluster, required, { runs: 16, lengthMax: 1000 })).toEqual([]);
 });
 
 test("a node that uses a configuration after it was deleted is found", () => {
