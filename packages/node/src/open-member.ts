@@ -11,6 +11,7 @@ import type { NodeOptions } from "./config/options.ts";
 import { memoryShares } from "./memory.ts";
 import type { Peers } from "./peers/index.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
+import { chunksIn } from "./protocols/runnable.ts";
 import type { Recording } from "./recording/index.ts";
 import { heapFullMs } from "./server/heap.ts";
 import type { Identity } from "./server/identity.ts";
@@ -89,7 +90,8 @@ export function openMember<S extends Signature>(
           spans?.run("flush", {}, () => storage.write(state, committed)) ?? storage.write(state, committed),
         storage,
         send: (to, message) => {
-          if (admission.isAdmitted) peers.send(to, message, runnable.isInOrder(message));
+          const isBulk = chunksIn(runnable, message).length > 0;
+          if (admission.isAdmitted) peers.send(to, message, runnable.isInOrder(message), isBulk);
           else dropped.noteUnsent(to);
         },
         readsEncodedPages: (of) => peers.hasFeature(of, ENCODED_PAGES),

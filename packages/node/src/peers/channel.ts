@@ -137,8 +137,10 @@ export class Channel {
   }
 
   /** Queues a frame, or drops it. Returns whether it was queued. */
-  send(frame: Buffer): boolean {
-    const isQueued = !this.#isBackedUpFor(frame) && this.#enqueue(frame, null);
+  send(frame: Buffer, isBulk = false): boolean {
+    // The report of a loss is about to come, and would make the protocol send all of these a second time.
+    const isTooEarly = isBulk && this.#hasLost && this.#pings?.isClear === false;
+    const isQueued = !isTooEarly && !this.#isBackedUpFor(frame) && this.#enqueue(frame, null);
     if (isQueued) this.#sent += 1;
     else this.#drop();
     return isQueued;

@@ -90,7 +90,7 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
 
     removePeer,
 
-    send(to, message, isInOrder = false) {
+    send(to, message, isInOrder = false, isBulk = false) {
       const channels = peers.get(to);
       if (channels === undefined) return false;
       const frame = messages.frameOf(message);
@@ -99,7 +99,10 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
         return false;
       }
       const isAfterLong = isInOrder && channels.bulk.isInUse;
-      return (isAfterLong ? channels.bulk : channelFor(channels, frame, limits)).send(frame);
+      return (isAfterLong ? channels.bulk : channelFor(channels, isBulk || frame.length >= limits.bulkMin)).send(
+        frame,
+        isBulk,
+      );
     },
 
     async arrived(to) {
@@ -129,7 +132,7 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       if (channels === undefined) throw new PeerError("unknownPeer", `no address of ${to} is known here`);
       const number = (questions += 1);
       const frame = questionFrame(number, question, limits.frameMax);
-      return await channelFor(channels, frame, limits).ask(number, frame, timeoutMs);
+      return await channelFor(channels, frame.length >= limits.bulkMin).ask(number, frame, timeoutMs);
     },
 
     status() {
@@ -206,8 +209,8 @@ export async function askAt(options: AskAtOptions, question: Plain, timeoutMs: n
  * `bulk` may be impossible to make while `prompt` stays open, as after a certificate has expired. Heartbeats would then keep
  * a leader in place whose long entries never arrive.
  */
-function channelFor({ prompt, bulk }: Peer, frame: Buffer, { bulkMin }: PeerLimits): Channel {
-  return frame.length < bulkMin || (bulk.isBypassed && prompt.isOpen) ? prompt : bulk;
+function channelFor({ prompt, bulk }: Peer, isLong: boolean): Channel {
+  return !isLong || (bulk.isBypassed && prompt.isOpen) ? prompt : bulk;
 }
 
 function questionFrame(number: number, question: Plain, bytesMax: number): Buffer {

@@ -40,6 +40,17 @@ test("the first long messages are not dropped while their connection is being ma
   await until(() => b.got.length === 20);
 });
 
+test("short messages of a bulk transfer use that connection too", async () => {
+  const limits = { pingMs: SOON_MS };
+  const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
+  acquaint(a, b);
+  await until(() => isConnected(a, b));
+  a.peers.send(b.id, "chunk", true, true);
+  a.peers.send(b.id, "heartbeat");
+  await until(() => b.got.length === 2);
+  expect(b.got.map(({ message }) => message)).toEqual(["heartbeat", "chunk"]);
+});
+
 test("messages that take long to read are read in several turns", async () => {
   const now = performance.now.bind(performance);
   let [count, inTurn, most] = [0, 0, 0];

@@ -71,8 +71,11 @@ test("takes no more messages until all has arrived, and reports the loss then", 
   await wait(2);
   expect([send(), seen.losses]).toEqual([false, 0]);
   await pong(null);
+  const sendChunk = () => channel.send(frameOf("message", "chunk"), true);
   expect(send()).toBe(true);
+  expect(sendChunk()).toBe(seen.losses === 1);
   await until(() => seen.losses === 1);
+  expect(sendChunk()).toBe(true);
 });
 
 test("takes heartbeats all the same", async () => {

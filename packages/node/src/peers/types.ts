@@ -134,11 +134,11 @@ export type Peers = {
   /**
    * Queues a message, or drops it if there is no such peer or no room. A queued message may still be lost, and messages may
    * overtake each other, but hardly those sent as `isInOrder`. Never blocks, and never throws because of a peer. Returns whether it
-   * was queued.
+   * was queued. One that `isBulk` travels as a long one does, since many like it follow.
    *
    * @throws CodecError if the message is not plain data
    */
-  send(to: NodeId, message: Plain, isInOrder?: boolean): boolean;
+  send(to: NodeId, message: Plain, isInOrder?: boolean, isBulk?: boolean): boolean;
   /** Resolves when all long messages that were sent to this peer so far have arrived, or are lost. */
   arrived(to: NodeId): Promise<void>;
   /** The longest time that a peer's message has taken so far, of those that were arriving during the last `pingMs`; else 0. */

@@ -8,6 +8,7 @@ import type { Entry, ReportLoss, Rounds, RoundsDurable } from "@quorate/core/equ
 import { isSame } from "@quorate/core/plain";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
+import { PARTS_UNDER_WAY, UNDER_WAY } from "./flow.ts";
 import { paxosDurable, position, readRoundsEntry, readRoundsMessage } from "./paxos-rounds-messages.ts";
 import type { Follower, Runnable } from "./runnable.ts";
 
@@ -67,6 +68,9 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
       // Connections only lose messages when they break. Otherwise these are slow, and a repetition makes them slower.
       resendAfterHeartbeats: 2 * Math.ceil(setup.electionMs / setup.heartbeatMs),
       resendsAll: true,
+      underWay: { ...UNDER_WAY, inflightMax: PARTS_UNDER_WAY },
+      // With fewer, each of the others would count as gone at each heartbeat.
+      claimsIfCurrent: silentHeartbeats > 2,
     });
   },
 
@@ -78,8 +82,8 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
     };
   },
 
-  // A message of the next round that overtakes the last ones of this round would be ignored.
-  isInOrder: ({ type }) => type === "consensus" || type === "messages",
+  // A message of the next round that overtakes the last ones of this round would be ignored, and so would decisions and chunks.
+  isInOrder: ({ type }) => type !== "alive" && type !== "behind",
 
   hasEntries: (message) =>
     message.type === "consensus"

@@ -145,6 +145,13 @@ export type Runnable<S extends Signature> = {
   readonly changeMembership: ((voters: readonly NodeId[], learners: readonly NodeId[]) => RequestBeyond<S>) | null;
 };
 
+/** The chunks of a snapshot in a message. */
+export function chunksIn<S extends Signature>(runnable: Runnable<S>, message: S["message"]): readonly Plain[] {
+  const chunks: Plain[] = [];
+  runnable.withChunk(message, (chunk) => chunks.push(chunk));
+  return chunks;
+}
+
 /** Any runnable protocol, for code that works with all of them. */
 export type AnyRunnable = <R>(use: <S extends Signature>(runnable: Runnable<S>) => R) => R;
 

@@ -13,7 +13,7 @@ import {
 import type { Durable, ViewstampedReplication } from "@quorate/core/viewstamped-replication";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
-import { UNDER_WAY } from "./flow.ts";
+import { PARTS_UNDER_WAY, UNDER_WAY } from "./flow.ts";
 import { checkpointOf, commandsIn, deliveriesWithin, partsOf, readLog } from "./leader-log.ts";
 import type { Runnable } from "./runnable.ts";
 import { groupForm, readVrEntry, readVrMessage } from "./viewstamped-replication-messages.ts";
@@ -59,7 +59,7 @@ export const viewstampedReplicationRunnable: Runnable<ViewstampedReplication> = 
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: setup.bytesPerMessageMax,
       ...UNDER_WAY,
-      partsInflightMax: UNDER_WAY.chunksInflightMax,
+      partsInflightMax: PARTS_UNDER_WAY,
       uncommittedMax: 16_384,
       // The transport reports lost messages, so missing operations are only slow.
       resendAfterHeartbeats: 64,

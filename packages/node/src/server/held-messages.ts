@@ -19,8 +19,10 @@ export type HeldMessagesOptions<Message> = {
   readonly isInOrder: (message: Message) => boolean;
   readonly bytesOf: (message: Message) => number;
   readonly backlog: Backlog;
-  /** With a backlog of this size the member is far behind. The held messages of each sender may have the same size. */
+  /** With a backlog of this size the member is far behind. */
   readonly bytesMax: number;
+  /** The size that the held messages of each sender may have. Default: the same. */
+  readonly heldBytesMax?: number;
   readonly electionMs: number;
   readonly clock: Pick<Clock, "now">;
   readonly leader: () => NodeId | null;
@@ -79,7 +81,7 @@ export class HeldMessages<Message> {
   }
 
   receive(from: NodeId, message: Message): void {
-    const { bringsWork, isInOrder, bytesOf, clock, deliver, bytesMax, onHeld } = this.#options;
+    const { bringsWork, isInOrder, bytesOf, clock, deliver, bytesMax, heldBytesMax = bytesMax, onHeld } = this.#options;
     const known = this.#lines.get(from);
     if (known === undefined && !this.#isFarBehind) return deliver(from, message);
     const now = clock.now();
@@ -89,7 +91,7 @@ export class HeldMessages<Message> {
     if (hasWork) onHeld();
     const line = known ?? { held: new Queue(), bytes: 0, hasGap: false, heardAt: now, deliveredAt: now };
     this.#lines.set(from, line);
-    line.hasGap ||= line.bytes >= bytesMax;
+    line.hasGap ||= line.bytes >= heldBytesMax;
     if (!line.hasGap) {
       const bytes = bytesOf(message);
       line.held.add({ message, bytes });

@@ -5,7 +5,9 @@
 
 import { InvariantViolation, sizeOf } from "@quorate/core";
 import type { NodeId, Plain, Signature, State } from "@quorate/core";
+import { UNDER_WAY } from "../protocols/flow.ts";
 import type { Runnable } from "../protocols/index.ts";
+import { chunksIn } from "../protocols/runnable.ts";
 import { bytesOfChunk, receivedChunk } from "../store/index.ts";
 import { ArrivingChunks } from "./arriving-chunks.ts";
 import { EarlyMessages } from "./early-messages.ts";
@@ -46,13 +48,16 @@ export class Inbox<S extends Signature> {
       bytesMax: logBytes,
       deliver: (from, message) => this.#chunks.receive(from, message),
     });
+    const chunkBytes = Math.min(logBytes, CHUNK_BYTES_MAX);
     this.#chunks = new HeldMessages({
       ...common,
-      bringsWork: (message) => this.#chunksOf(message).length > 0,
+      bringsWork: (message) => chunksIn(runnable, message).length > 0,
       backlog: arriving,
-      bytesMax: Math.min(logBytes, CHUNK_BYTES_MAX),
+      bytesMax: chunkBytes,
+      // With less room, a sender that keeps its limit would have to send most chunks several times.
+      heldBytesMax: Math.max(chunkBytes, 2 * UNDER_WAY.chunkBytesInflightMax),
       deliver: (from, message) => {
-        for (const chunk of this.#chunksOf(message)) arriving.add(chunk);
+        for (const chunk of chunksIn(runnable, message)) arriving.add(chunk);
         this.#early.receive(from, message);
       },
     });
@@ -89,14 +94,8 @@ export class Inbox<S extends Signature> {
     }
   }
 
-  #chunksOf(message: S["message"]): readonly Plain[] {
-    const chunks: Plain[] = [];
-    this.#runnable.withChunk(message, (chunk) => chunks.push(chunk));
-    return chunks;
-  }
-
   #bytesOf(message: S["message"]): number {
     const rest = sizeOf(this.#runnable.withChunk(message, () => null));
-    return this.#chunksOf(message).reduce<number>((sum, chunk) => sum + bytesOfChunk(chunk), rest);
+    return chunksIn(this.#runnable, message).reduce<number>((sum, chunk) => sum + bytesOfChunk(chunk), rest);
   }
 }

@@ -8,17 +8,30 @@ import type { Lines } from "../slow-ballots.ts";
 
 const LONG_BYTES = 64 * 1024;
 
-/** A message that a line carries from `begin` to `end`. */
-type Carried = { readonly from: NodeId; readonly to: NodeId; readonly begin: number; readonly end: number };
+/** The transport drops messages once an earlier one has taken this long, and reports that a moment after the line is free. */
+const BACKED_UP = { afterMs: 4_500, reportMs: 200 };
+
+/** A message that was sent `at` some time, and that a line carries from `begin` to `end`. */
+type Carried = {
+  readonly from: NodeId;
+  readonly to: NodeId;
+  readonly at: number;
+  readonly begin: number;
+  readonly end: number;
+};
 
 export class FakeLines {
   /** What each line carries in one direction. */
   bytesPerSecond: number = Infinity;
   /** If not null, only the lines from this member have that limit. */
   slowSender: NodeId | null = null;
+  /** A member that is far from the others, and the time that its messages take in each direction. */
+  far: { readonly member: NodeId; readonly delayMs: number } | null = null;
   /** The size of all long messages so far. */
   longBytes = 0;
   readonly #clock: Clock;
+  /** The lines that drop messages, by their two ends, and when they will be free. */
+  readonly #backedUp = new Map<string, number>();
   /** Also those that have just arrived. */
   readonly #underWay = new Set<Carried>();
 
@@ -26,18 +39,35 @@ export class FakeLines {
     this.#clock = clock;
   }
 
-  /** Calls `arrive` when the line has carried the message. */
-  carry(from: NodeId, to: NodeId, message: Plain, isInOrder: boolean, arrive: () => void): void {
+  /** Calls `onArrived` when the line has carried the message. */
+  carry(from: NodeId, to: NodeId, message: Plain, isInOrder: boolean, onArrived: () => void): void {
+    const delayMs = this.#delayMs(from, to);
+    const arrive = delayMs === 0 ? onArrived : () => void this.#clock.alarm(this.#clock.now() + delayMs, onArrived);
     const bytes = sizeOf(message);
     const isLong = bytes >= LONG_BYTES;
     if (isLong) this.longBytes += bytes;
     const isLimited = this.bytesPerSecond !== Infinity && (this.slowSender ?? from) === from;
     if ((!isLong && !isInOrder) || !isLimited) return arrive();
     const begin = this.#freeAt(from, to);
-    const carried = { from, to, begin, end: begin + (1_000 * bytes) / this.bytesPerSecond };
+    const carried = { from, to, at: this.#clock.now(), begin, end: begin + (1_000 * bytes) / this.bytesPerSecond };
     this.#underWay.add(carried);
     this.#clock.alarm(carried.end, arrive);
     this.#clock.alarm(carried.end + peerLimits.pingMs, () => this.#underWay.delete(carried));
+  }
+
+  /** Whether the transport would drop a message in order now. If so, it calls `onLoss` later. */
+  drops(from: NodeId, to: NodeId, isBulk: boolean, onLoss: () => void): boolean {
+    const [line, now] = [`${from} ${to}`, this.#clock.now()];
+    const until = this.#backedUp.get(line);
+    if (until !== undefined) return isBulk || now < until;
+    if (!this.#on(from, to).some(({ at, end }) => end > now && now - at >= BACKED_UP.afterMs)) return false;
+    const drainedAt = this.#freeAt(from, to) + 2 * this.#delayMs(from, to);
+    this.#backedUp.set(line, drainedAt);
+    this.#clock.alarm(drainedAt + BACKED_UP.reportMs, () => {
+      this.#backedUp.delete(line);
+      onLoss();
+    });
+    return true;
   }
 
   /** What one member's transport would tell. */
@@ -53,7 +83,14 @@ export class FakeLines {
   }
 
   #freeAt(from: NodeId, to: NodeId): number {
-    const own = [...this.#underWay].filter((carried) => carried.from === from && carried.to === to);
-    return Math.max(own.at(-1)?.end ?? 0, this.#clock.now());
+    return Math.max(this.#on(from, to).at(-1)?.end ?? 0, this.#clock.now());
+  }
+
+  #on(from: NodeId, to: NodeId): readonly Carried[] {
+    return [...this.#underWay].filter((carried) => carried.from === from && carried.to === to);
+  }
+
+  #delayMs(from: NodeId, to: NodeId): number {
+    return this.far?.member === from || this.far?.member === to ? this.far.delayMs : 0;
   }
 }

@@ -1,8 +1,9 @@
 /** Three replicated stores of any protocol that talk in memory, with a clock that the test controls. */
 
-import { nodeId } from "@quorate/core";
+import { nodeId, sizeOf } from "@quorate/core";
 import type { NodeId, Signature } from "@quorate/core";
 import type { Runnable } from "../../protocols/index.ts";
+import { chunksIn } from "../../protocols/runnable.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
 import { ReplicatedStore } from "../replication.ts";
 import { FakeLines } from "./lines.ts";
@@ -21,6 +22,10 @@ export class Trio<S extends Signature> {
   cutOff: ReplicatedStore<S> | null = null;
   /** The number of messages that members have held back. */
   held = 0;
+  /** Whether a line that is seconds behind drops messages, as the transport's do. */
+  backsUp = false;
+  /** The size of all messages to the member that is far. */
+  bytes = 0;
   /** For each member, the commands that were delivered to it and are not applied yet. */
   readonly #backlogs = voters.map(() => 0);
   readonly #clock = new FakeClock();
@@ -50,6 +55,10 @@ export class Trio<S extends Signature> {
         send: (to, message) => {
           const receiver = this.#muted === this.members[at] ? undefined : this.#reached(self, to);
           if (receiver === undefined) return;
+          const isBulk = chunksIn(runnable, message).length > 0;
+          const mayDrop = this.backsUp && runnable.isInOrder(message);
+          if (mayDrop && this.lines.drops(self, to, isBulk, () => this.members[at]?.reportLoss(to))) return;
+          this.bytes += to === this.lines.far?.member ? sizeOf(message) : 0;
           this.lines.carry(self, to, message, runnable.isInOrder(message), () => receiver.receive(self, message));
         },
         lines: this.lines.of(self),
@@ -94,6 +103,21 @@ export class Trio<S extends Signature> {
     await this.pass(ms);
     this.#muted = null;
     for (const [at, voter] of voters.entries()) if (this.members[at] !== member) member.reportLoss(voter);
+  }
+
+  /** The member that was cut off is reached again, and both sides are told of their losses. */
+  heal(): void {
+    const { cutOff } = this;
+    this.cutOff = null;
+    if (cutOff === null) return;
+    for (const other of this.members.filter((member) => member !== cutOff)) {
+      other.reportLoss(this.idOf(cutOff));
+      cutOff.reportLoss(this.idOf(other));
+    }
+  }
+
+  idOf(member: ReplicatedStore<S>): NodeId {
+    return voters[this.members.indexOf(member)] as NodeId;
   }
 
   /** The commands that a member has in memory and has not applied. */
