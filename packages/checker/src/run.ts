@@ -96,9 +96,9 @@ export async function run(
   const begun: Call = { started, limits, onProgress, signal, share };
   const { prepared, stop } = await prepare(subject, begun);
   const checksPurity = limits.checksPurity !== false || limits.checkpoint !== undefined;
-  const system = open(prepared, limits.seed, limits.noticesMissingFields, checksPurity);
-  if (stop !== null) return resultBeforeSearch(system, stop, started, limits.isBrief);
-  const first = await search(subject, system, begun);
+  const opened = (): System => open(prepared, limits.seed, limits.noticesMissingFields, checksPurity);
+  if (stop !== null) return resultBeforeSearch(opened(), stop, started, limits.isBrief);
+  const { system, ...first } = await firstSearch(subject, opened, begun);
   const result = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
     const now = performance.now();
     // A search that was loaded has had its time from then on.
@@ -121,6 +121,23 @@ interface Searched {
 /** The arguments of `run`, and when the search began. */
 interface Call extends Bounds {
   readonly onProgress: (progress: Progress) => void;
+}
+
+/** If only the extra call of a `SharingCheck` has hung, the function is not at fault. The search begins again without these calls of it. */
+async function firstSearch(
+  subject: Cluster | Model,
+  opened: () => System,
+  call: Call,
+): Promise<Searched & { readonly system: System }> {
+  const spared: string[] = [];
+  for (;;) {
+    const system = opened();
+    for (const name of spared) system.missingFields?.onSharing(name);
+    const searched = await search(subject, system, call);
+    const hung = system.missingFields?.inExtraCall ?? null;
+    if (hung === null || searched.result.failure === null || call.share !== undefined) return { ...searched, system };
+    spared.push(hung);
+  }
 }
 
 async function search(subject: Cluster | Model, system: System, call: Call): Promise<Searched> {

@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { Script } from "node:vm";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { ClusterState, NodeView } from "../cluster/cluster.ts";
 import { functionOf, model } from "../model/model.ts";
 import { projection } from "../projection.ts";
@@ -63,5 +64,24 @@ test("a loop that only ends at a record that is === gets the warning, and the se
   };
   const result = await run(election(ends));
   expect([result.verdict, result.distinct]).toEqual(["holds", 22 * 22]);
+  expect(result.missingFields).toEqual([expect.stringMatching(WARNING)]);
+});
+
+test("if such a loop comes after the calls with a time limit, the search begins again", async () => {
+  // A signal stands for the end of the 30 s.
+  const real = Reflect.get(Script.prototype, "runInThisContext");
+  const spy = vi.spyOn(Script.prototype, "runInThisContext").mockImplementation(function (this: Script, options) {
+    return real.call(this, { ...options, breakOnSigint: true });
+  });
+  onTestFinished(() => spy.mockRestore());
+  let hangs = 0;
+  const ends = ([a, b]: readonly Node[]) => {
+    if (a === b || a?.term !== 10 || b?.term !== 10) return true;
+    hangs += 1;
+    process.kill(process.pid, "SIGINT");
+    for (;;);
+  };
+  const result = await run(election(ends));
+  expect([result.verdict, result.distinct, hangs]).toEqual(["holds", 22 * 22, 1]);
   expect(result.missingFields).toEqual([expect.stringMatching(WARNING)]);
 });

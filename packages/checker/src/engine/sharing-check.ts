@@ -5,14 +5,13 @@
 
 import { returnsWithin } from "../call-timeout.ts";
 
-/** A time limit takes a thread, so only the first so many calls of each path have one. */
+/** A time limit takes a thread, so only the first so many calls of each path have one. After a later one that hangs, `run` begins again. */
 const LIMITED_FIRST = 4;
 
 /** The limit is this time, and so many times what the usual call took. */
 const LIMIT = { ms: 1_000, times: 10 };
 
 export class SharingCheck {
-  isDependent = false;
   /** The number of checks by path. */
   readonly #paths = new Map<string, number>();
 
@@ -21,17 +20,18 @@ export class SharingCheck {
    * @param usualMs the time of the call with shared records
    * @param isSame makes the other call, and compares the results
    */
-  check(path: string, usualMs: number, isSame: () => boolean): void {
+  differs(path: string, usualMs: number, isSame: () => boolean): boolean {
     const before = this.#paths.get(path) ?? 0;
     this.#paths.set(path, before + 1);
-    const compare = (): void => void (this.isDependent = !isSame());
     // It stays so unless the call returns.
-    this.isDependent = true;
+    let differs = true;
+    const compare = (): void => void (differs = !isSame());
     try {
       if (before < LIMITED_FIRST) returnsWithin(LIMIT.ms + LIMIT.times * usualMs, compare);
       else compare();
     } catch {
       // The usual call did not throw.
     }
+    return differs;
   }
 }

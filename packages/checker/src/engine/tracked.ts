@@ -2,6 +2,7 @@ import { encode } from "../values/encode.ts";
 import { isEqual } from "../values/equal.ts";
 import { atAnotherTime, differenceText } from "../values/clock.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
+import type { MissingFields } from "../values/missing-fields.ts";
 import { attempt, firstDifference, ImpureError, noteCall, ON_IDENTITY, ON_ORDER, Restart } from "../values/purity.ts";
 import { CallSample } from "./call-sample.ts";
 import type { EqualPlaces } from "./equal-places.ts";
@@ -111,7 +112,8 @@ export class Tracked<R, Kept = R> {
     for (;;) {
       try {
         const { places, missingFields } = this.#recorder;
-        const notesPlaces = missingFields !== null && this.#learnt <= PLACES_NOTED && !this.#sharing.isDependent;
+        const notesPlaces =
+          missingFields !== null && this.#learnt <= PLACES_NOTED && !missingFields.dependsOnSharing(this.name);
         const begun = notesPlaces ? performance.now() : 0;
         const first = this.#run(this.#remembers ? this.#tree.guide() : null, "kept", notesPlaces ? "noted" : "ignored");
         const { isShared } = places;
@@ -122,7 +124,7 @@ export class Tracked<R, Kept = R> {
         this.#sample.count(path);
         if (this.#sample.isTwice) this.#compare(first);
         if (this.#sample.isWatched && this.#recorder.isWorthWatching) this.#watch();
-        if (isShared) this.#checkSharing(first, path, performance.now() - begun);
+        if (notesPlaces && isShared) this.#checkSharing(missingFields, first, path, performance.now() - begun);
         const result = attempt(this.name, [], () => this.#keep(first.result));
         if (this.#remembers) this.#insert(first.log, result);
         return result;
@@ -154,14 +156,18 @@ export class Tracked<R, Kept = R> {
   }
 
   /** Calls the function again, with an object for each place. */
-  #checkSharing(first: Call<R>, path: string, usualMs: number): void {
-    // This name is in the error if a call without a time limit of its own never returns.
+  #checkSharing(notes: MissingFields, first: Call<R>, path: string, usualMs: number): void {
+    // A search by several threads fails with this name if the call never returns.
     noteCall(`${this.name}, in an extra call in which equal records at two places are not ===,`);
     const separated = (): R => this.#recorder.record(this.name, this.#call, null, "kept", "separated").result;
-    this.#sharing.check(path, usualMs, () => isEqual(attempt(this.name, [], separated), first.result));
+    notes.inExtraCall = this.name;
+    const isDependent = this.#sharing.differs(path, usualMs, () =>
+      isEqual(attempt(this.name, [], separated), first.result),
+    );
+    notes.inExtraCall = null;
     this.#recorder.end();
     noteCall(this.name);
-    if (this.#sharing.isDependent) this.#recorder.missingFields?.onSharing(this.name);
+    if (isDependent) notes.onSharing(this.name);
   }
 
   /** Calls the function again. @throws ImpureError if it behaves differently */

@@ -36,6 +36,8 @@ export interface FieldsSeen {
 }
 
 export class MissingFields {
+  /** The function whose call with an object for each place has not returned yet. */
+  inExtraCall: string | null = null;
   /** By reader and field. */
   readonly #missing = new Map<string, Missing>();
   readonly #textsMet: () => TextsMet;
@@ -74,6 +76,10 @@ export class MissingFields {
   /** The result of `reader` depends on whether equal records at two places of a state are one object. */
   onSharing(reader: string): void {
     this.#missing.set(reader, { reader, field: null, names: [] });
+  }
+
+  dependsOnSharing(reader: string): boolean {
+    return this.#missing.has(reader);
   }
 
   /** A sentence for each field that no state has. */
