@@ -8,7 +8,7 @@ import { positionAfter } from "./position.ts";
 import { deliver, enterRound, outputsOf } from "./round.ts";
 import { spreadAfterTakeover } from "./spread.ts";
 import { LOST_TIMES } from "./transfer.ts";
-import type { Behind, CatchUp, Context, Decisions, Entry, RoundsConfig, RoundsEffect } from "./types.ts";
+import type { Behind, CatchUp, Context, Decisions, Entry, Peer, RoundsConfig, RoundsEffect } from "./types.ts";
 import type { RoundsState, RoundsStep, SnapshotChunk } from "./types.ts";
 
 /**
@@ -24,6 +24,8 @@ export function askFor<C extends Signature>(
   const { catchUp } = state.volatile;
   if (latest <= state.durable.instance.round || from === context.config.self) return unchanged(state);
   if (catchUp !== null && isAnswerExpected(context, state, catchUp)) return unchanged(state);
+  // A node that does not hear this one may always be the first to speak.
+  if (catchUp?.node === from && hasOtherSource(context, state, from)) return unchanged(state);
   // The chunks of two nodes' snapshots can't be combined.
   return ask(state, from, catchUp?.node === from ? catchUp.snapshot : null);
 }
@@ -34,22 +36,34 @@ export function askAgain<C extends Signature>(state: RoundsState<C>, node: NodeI
   return { state, effects: catchUp?.node === node ? ask(state, node, catchUp.snapshot).effects : [] };
 }
 
-/** Counts a heartbeat without an answer. A node that has begun to answer is asked again several times before it is given up. */
+/** Counts a heartbeat without an answer. A node that has begun to answer is asked again before it is given up. */
 export function waitLonger<C extends Signature>({ config }: Context<C>, state: RoundsState<C>): RoundsStep<C> {
   const { catchUp, peers } = state.volatile;
   if (catchUp === null) return unchanged(state);
   const max = heartbeatsMax(config, catchUp);
-  // If no node is heard, the one that answers is not to blame.
-  const isCutOff = catchUp.isAnswering === true && peers.every(({ node }) => isGone(config, state.volatile, node));
+  // If no node is heard, the one that answers is not to blame. This heartbeat is counted already.
+  const isCutOff = peers.every((peer) => peer.silent > 1 && isGone(config, state.volatile, peer.node));
+  const keepsChunks = isCutOff && catchUp.isAnswering === true && catchUp.snapshot !== null;
   const silent = Math.min(catchUp.silent + 1, max);
-  const next = withVolatile(state, {
-    catchUp: { ...catchUp, silent: isCutOff && catchUp.snapshot !== null ? 0 : silent },
-  });
+  const next = withVolatile(state, { catchUp: { ...catchUp, silent: keepsChunks ? 0 : silent } });
   return silent < max && silent % config.resendAfterHeartbeats === 0 ? askAgain(next, catchUp.node) : unchanged(next);
 }
 
-function heartbeatsMax({ resendAfterHeartbeats }: RoundsConfig<unknown>, { isAnswering }: CatchUp): number {
-  return resendAfterHeartbeats * (isAnswering === true ? 2 * LOST_TIMES : 1);
+/** The sender of a snapshot gets the time to find out that chunks were lost. */
+function heartbeatsMax({ resendAfterHeartbeats }: RoundsConfig<unknown>, { isAnswering, snapshot }: CatchUp): number {
+  const times = snapshot === null ? 2 : LOST_TIMES + 2;
+  return resendAfterHeartbeats * (isAnswering === true ? times : 1);
+}
+
+/** Whether a node other than `node` runs and is ahead. Its next heartbeat then brings a question. */
+function hasOtherSource<C extends Signature>(
+  { config }: Context<C>,
+  { durable, volatile }: RoundsState<C>,
+  node: NodeId,
+): boolean {
+  const isAhead = ({ silent, index }: Peer): boolean =>
+    silent < config.silentHeartbeats && index > lastIndex(durable.log);
+  return config.underWay !== undefined && volatile.peers.some((peer) => peer.node !== node && isAhead(peer));
 }
 
 /** A snapshot gets more time, since another node would send its own from the start. */
@@ -108,11 +122,12 @@ export function onSnapshotChunk<C extends Signature>(
   const { durable, volatile } = state;
   const { catchUp } = volatile;
   const { index } = about;
-  if (next <= durable.instance.round || catchUp === null) return unchanged(state);
-  // On a slow line, another node has been asked by the time of the first chunk.
-  const takesAny = context.config.underWay !== undefined && catchUp.snapshot === null && catchUp.isAnswering !== true;
-  if (catchUp.node !== from && !takesAny) return unchanged(state);
-  const earlier = catchUp.snapshot?.index === index ? catchUp.snapshot : NO_CHUNKS;
+  if (next <= durable.instance.round) return unchanged(state);
+  // By the time of the first chunk, this node may have asked another one, or have restarted.
+  const takesAny =
+    context.config.underWay !== undefined && (catchUp?.snapshot ?? null) === null && catchUp?.isAnswering !== true;
+  if (catchUp?.node !== from && !takesAny) return unchanged(state);
+  const earlier = catchUp?.snapshot?.index === index ? catchUp.snapshot : NO_CHUNKS;
   if (at !== chunkCount(earlier)) return unchanged(state);
   const received = withChunks(earlier, [chunk]);
   if (chunkCount(received) < count) {

@@ -35,12 +35,12 @@ export type RoundsOptions<K> = {
   readonly resendsAll?: boolean;
   /**
    * How much may be under way to a node that was away. Links should then keep the order of messages, and losses should be reported:
-   * otherwise an answer is only sent again after four times `resendAfterHeartbeats`. By default the node gets one message for each round
-   * trip, and may never catch up while clients write.
+   * otherwise an answer is only sent again after four times `resendAfterHeartbeats`. Without `goneAfterHeartbeats`, a lost sender of a snapshot is
+   * waited for six times that long. By default the node gets one message for each round trip, and may never catch up while clients write.
    */
   readonly underWay?: UnderWay;
   /**
-   * Whether a node only tries to become the coordinator if it hears a majority, and none that is ahead. By default one that was cut off
+   * Whether a node only tries to become the coordinator if it hears a majority that is not ahead. By default one that was cut off
    * takes the role when it returns, and all clients wait for it. Needs `goneAfterHeartbeats` of at least 2.
    */
   readonly claimsIfCurrent?: boolean;

@@ -34,10 +34,12 @@ export function shouldCoordinate<C extends Signature>(
   );
 }
 
-/** Whether this node hears a majority, and none that has a longer log. Otherwise the others may be making progress without it. */
+/** Whether this node hears a majority whose logs are not longer than its own. Otherwise the others may be making progress without it. */
 function isCurrent<C extends Signature>(config: RoundsConfig<unknown>, { durable, volatile }: RoundsState<C>): boolean {
-  const heard = volatile.peers.filter(({ node }) => !isGone(config, volatile, node));
-  return heard.length + 1 > config.nodes.length / 2 && heard.every(({ index }) => index <= lastIndex(durable.log));
+  const level = volatile.peers.filter(
+    ({ node, index }) => !isGone(config, volatile, node) && index <= lastIndex(durable.log),
+  );
+  return level.length + 1 > config.nodes.length / 2;
 }
 
 /** Whether so many heartbeats of `node` are missing that it is not waited for. */

@@ -2,8 +2,9 @@
 
 import { describe, expect, test } from "vitest";
 import { HEARTBEAT, a, alive, b, c, compact, configOf, decided, from } from "../conformance/rounds-scenario.ts";
-import { messagesOf, rounds, started } from "../conformance/rounds-scenario.ts";
+import { messagesOf, rounds } from "../conformance/rounds-scenario.ts";
 import type { Told } from "../conformance/rounds-scenario.ts";
+import { nodeId } from "../protocol.ts";
 import type { Input, NodeId } from "../protocol.ts";
 import { firstPosition, roundsConfig } from "./index.ts";
 import type { ReportLoss, Rounds } from "./index.ts";
@@ -20,9 +21,11 @@ const OPTIONS = {
 };
 
 /** A function that gives inputs to a node, and returns what it sends for them. */
-function node(self: NodeId, ...first: readonly Any[]) {
-  const config = roundsConfig({ ...configOf(self), ...OPTIONS });
-  let state = started(self);
+const node = (self: NodeId, ...first: readonly Any[]) => nodeWith({}, self, ...first);
+
+function nodeWith(options: object, self: NodeId, ...first: readonly Any[]) {
+  const config = roundsConfig({ ...configOf(self), ...OPTIONS, ...options });
+  let { state } = rounds.start(config, rounds.initial(config));
   const take = (...inputs: readonly Any[]) =>
     inputs.flatMap((input) => {
       const step = rounds.step(config, state, input as Input<Rounds<Told>>);
@@ -112,17 +115,29 @@ describe("the node that asks", () => {
   const round = from(a, { type: "decisions", round: 1, next: 2, latest: 7, entries: [] });
 
   test.for([
-    { after: "a chunk", answers: [chunk(a, 0)], question: "ask a 1" },
-    { after: "a snapshot", answers: [chunk(a, 0), chunk(a, 1), chunk(a, 2)], question: "ask a for all" },
-    { after: "a round", answers: [round], question: "ask a for all" },
-  ])("asks the same node again after $after, and gives it up in the end", ({ answers, question }) => {
+    { after: "a chunk", answers: [chunk(a, 0)], question: "ask a 1", waits: 6 },
+    { after: "a snapshot", answers: [chunk(a, 0), chunk(a, 1), chunk(a, 2)], question: "ask a for all", waits: 2 },
+    { after: "a round", answers: [round], question: "ask a for all", waits: 2 },
+  ])("asks the same node again after $after, and gives it up in the end", ({ answers, question, waits }) => {
     const take = node(b, ofA, ofC, ...answers);
-    expect(take(...times(23, HEARTBEAT, ofC, ofA))).toEqual(Array.from({ length: 7 }, () => question));
-    expect(take(HEARTBEAT, ofC)).toEqual(["ask c for all"]);
+    expect(take(...times(3 * waits - 1, HEARTBEAT, ofC, ofA))).toEqual(
+      Array.from({ length: waits - 1 }, () => question),
+    );
+    expect(take(HEARTBEAT, ofA, ofC)).toEqual(["ask c for all"]);
   });
 
-  test("gives up a node that is gone much sooner", () => {
-    expect(node(b, ofA, ofC, chunk(a, 0))(...times(3, HEARTBEAT, ofC))).toEqual(["ask a 1", "ask c for all"]);
+  test("goes on asking the only node that is ahead", () => {
+    expect(node(b, ofA)(...times(3, HEARTBEAT, from(c, alive(1)), ofA))).toEqual(["ask a for all"]);
+    expect(node(b, ofA, ofC)(...times(4, HEARTBEAT, ofA))).toEqual(["ask a for all"]);
+  });
+
+  test("takes a first chunk that it has asked for before a restart", () => {
+    expect(node(b)(chunk(a, 0))).toEqual(["ask a 1"]);
+  });
+
+  test.for([1, 2])("gives up a node much sooner that is gone after %i heartbeats", (goneAfterHeartbeats) => {
+    const take = nodeWith({ goneAfterHeartbeats, claimsIfCurrent: false }, b, ofA, ofC, chunk(a, 0));
+    expect(take(...times(3, HEARTBEAT, ofC))).toEqual(["ask a 1", "ask c for all"]);
   });
 
   test("keeps its chunks while it hears no node at all", () => {
@@ -143,6 +158,12 @@ test("a node claims the coordinator's role only if it hears a majority that is n
   expect(take(...times(9, HEARTBEAT))).toEqual([]);
   expect(take(from(a, alive(2, 1)), ...times(9, from(c, alive(2, 1)), HEARTBEAT))).not.toContain("coordinate");
   expect(take(from(c, alive(1)), HEARTBEAT)).toEqual(["coordinate"]);
+});
+
+test("a minority that is ahead does not prevent that", () => {
+  const nodes = [a, b, c, nodeId("d"), nodeId("e")];
+  const heartbeats = nodes.slice(2).map((peer) => from(peer, peer === c ? alive(2, 1) : alive(1)));
+  expect(nodeWith({ nodes }, b)(...times(4, ...heartbeats, HEARTBEAT))).toContain("coordinate");
 });
 
 test("wrong options are refused", () => {

@@ -23,7 +23,7 @@ export type FlowOptions = {
   readonly chunksInflightMax?: number;
   /**
    * No further chunk is sent while the unanswered ones have this size together, by `sizeOf`. A chunk that only stands for data on a disk
-   * can state their size in a field `bytes`. With this limit, the first chunk is sent alone. Unlimited by default.
+   * can state their size in a field `bytes`. With this limit, a transfer begins with few chunks. Unlimited by default.
    */
   readonly chunkBytesInflightMax?: number;
   /** The maximal number of uncommitted entries at a leader that accepts more, unless there are none. Default: 4096. */
@@ -69,13 +69,17 @@ export function batch<E extends Plain>(
   return end === -1 ? entries : entries.slice(0, Math.max(1, end));
 }
 
+/**
+ * A transfer begins with one chunk, and gets this many times as far with each round trip. Its beginning is often repeated or given up:
+ * both ends of a new connection report losses, and a leader may change.
+ */
+const GROWTH = 4;
+
 /** The number after the last chunk that may be under way while the receiver waits for the chunk `wanted`. */
 export function chunksEnd(limits: ChunkLimits, chunks: readonly Plain[], wanted: number): number {
   const { chunksInflightMax, chunkBytesInflightMax } = limits;
-  const endMax = Math.min(wanted + chunksInflightMax, chunks.length);
-  if (chunkBytesInflightMax === undefined) return endMax;
-  // The beginning is often sent several times: each end of a new connection reports its losses.
-  if (wanted === 0) return Math.min(1, endMax);
+  if (chunkBytesInflightMax === undefined) return Math.min(wanted + chunksInflightMax, chunks.length);
+  const endMax = Math.min(wanted + chunksInflightMax, GROWTH * wanted + 1, chunks.length);
   let end = Math.min(wanted, endMax);
   for (let bytes = 0; end < endMax && bytes < chunkBytesInflightMax; end++) bytes += sizeOfChunk(chunks[end] ?? null);
   return end;

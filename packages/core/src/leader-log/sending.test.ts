@@ -10,6 +10,7 @@ test("chunks under way are limited by their number and their size, which they ma
     [0, 1, 3, 4, 5, 6, 9].map((wanted) => chunksEnd({ chunksInflightMax: 3, ...limits }, chunks, wanted));
   expect(ends({})).toEqual([3, 4, 6, 7, 8, 8, 8]);
   expect(ends({ chunkBytesInflightMax: 100 })).toEqual([1, 4, 5, 5, 7, 8, 8]);
+  expect(ends({ chunksInflightMax: 9, chunkBytesInflightMax: 900 })).toEqual([1, 5, 8, 8, 8, 8, 8]);
   expect(() => flowLimits({ chunkBytesInflightMax: 0 })).toThrow("chunkBytesInflightMax is 0");
 });
 
