@@ -72,11 +72,14 @@ test("all chunks of an arriving snapshot are written as they come", async () => 
 
 test("a snapshot arrives no faster than the disk takes it, and what has no room is asked for again", async () => {
   const { writes, seen, receive, endWrite } = receiving();
-  receive(20);
+  receive(900);
   expect(seen).toMatchObject({ delivered: [0, 1, 2, 3], dropped: 0 });
   for (let at = 0; at < writes.length; at++) await endWrite(at);
-  expect(seen).toMatchObject({ delivered: [0, 1, 2, 3, 4, 5, 6], dropped: 1 });
-  expect(writes.reduce((sum, { count }) => sum + count, 0)).toBe(7);
+  const taken = 4 + Math.ceil((8 * 1024 * 1024) / bytesOfChunk(receivedChunk(page)));
+  // The rest of each message counts too.
+  expect(seen.delivered.length / taken).toBeCloseTo(1, 1);
+  expect(seen).toMatchObject({ delivered: [...seen.delivered.keys()], dropped: 1 });
+  expect(writes.reduce((sum, { count }) => sum + count, 0)).toBe(seen.delivered.length);
 });
 
 test("the chunks of a leader that has fallen silent are dropped", () => {

@@ -24,8 +24,14 @@ export type InboxOptions<S extends Signature> = {
   readonly onFailure: (error: unknown) => void;
 } & Pick<HeldMessagesOptions<S["message"]>, "electionMs" | "clock" | "leader" | "deliver" | "onHeld" | "onDropped">;
 
-/** Enough to keep a disk busy. The write that ends a snapshot has to wait for these. */
-const CHUNK_BYTES_MAX = 32 * 1024 * 1024;
+/**
+ * Enough to keep a disk busy; the write that ends a snapshot has to wait for these. As much may be held back, even with a short log:
+ * a sender that keeps its limit would otherwise have to send most chunks several times.
+ */
+const CHUNK_BYTES_MAX = 2 * UNDER_WAY.chunkBytesInflightMax;
+
+/** Members of earlier versions have 16 chunks of any size under way. */
+const HELD_BYTES_MAX = 32 * 1024 * 1024;
 
 export class Inbox<S extends Signature> {
   readonly #runnable: Runnable<S>;
@@ -48,14 +54,12 @@ export class Inbox<S extends Signature> {
       bytesMax: logBytes,
       deliver: (from, message) => this.#chunks.receive(from, message),
     });
-    const chunkBytes = Math.min(logBytes, CHUNK_BYTES_MAX);
     this.#chunks = new HeldMessages({
       ...common,
       bringsWork: (message) => chunksIn(runnable, message).length > 0,
       backlog: arriving,
-      bytesMax: chunkBytes,
-      // With less room, a sender that keeps its limit would have to send most chunks several times.
-      heldBytesMax: Math.max(chunkBytes, 2 * UNDER_WAY.chunkBytesInflightMax),
+      bytesMax: Math.min(logBytes, CHUNK_BYTES_MAX),
+      heldBytesMax: Math.max(Math.min(logBytes, HELD_BYTES_MAX), CHUNK_BYTES_MAX),
       deliver: (from, message) => {
         for (const chunk of chunksIn(runnable, message)) arriving.add(chunk);
         this.#early.receive(from, message);

@@ -6,7 +6,7 @@ import { Outbox } from "./outbox.ts";
 const [lagging, other] = [nodeId("lagging"), nodeId("other")];
 
 /** Sending a message takes 3 ms. */
-function open(failing: number | null = null) {
+function open(failing: number | null = null, areChunks = false) {
   const sent: string[] = [];
   const failures: unknown[] = [];
   const outbox = new Outbox<number>({
@@ -14,6 +14,7 @@ function open(failing: number | null = null) {
       if (message === failing) throw new Error("The page is damaged.");
       sent.push(`${to} ${message}`);
     },
+    isChunk: () => areChunks,
     now: () => 3 * sent.length,
     onFailure: (error) => void failures.push(error),
   });
@@ -31,6 +32,10 @@ test("many messages leave in several turns, in order, and later ones don't overt
   counts.push(sent.length);
   expect(counts).toEqual([3, 6, 8]);
   expect(sent).toEqual([1, 2, 3, 4, 5, 6, 7, 8].map((message) => `lagging ${message}`));
+});
+
+test("chunks of a snapshot have shorter slices", () => {
+  expect(open(null, true).sent).toEqual(["lagging 1"]);
 });
 
 test("a few messages in each turn never wait", async () => {

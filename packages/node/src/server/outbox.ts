@@ -9,6 +9,8 @@ import type { NodeId } from "@quorate/core";
 export type OutboxOptions<M> = {
   /** Encodes a message, and hands it to the transport. */
   readonly send: (to: NodeId, message: M) => void;
+  /** Whether a message is a part of a snapshot. By default none is. */
+  readonly isChunk?: (message: M) => boolean;
   readonly now: () => number;
   /** Called when `send` has thrown in a later turn. Afterwards nothing is sent. */
   readonly onFailure: (error: unknown) => void;
@@ -16,6 +18,9 @@ export type OutboxOptions<M> = {
 
 /** After sending to a member has taken so many milliseconds, its further messages wait for the next turn. */
 const SLICE_MS = 8;
+
+/** Chunks fill each slice for a long time, and a client's write needs several turns. So their slices are this many times shorter. */
+const CHUNK_TIMES = 4;
 
 /** The messages that wait for one member, and the time that its present slice has taken. */
 type Line<M> = { waiting: M[]; spentMs: number };
@@ -41,10 +46,10 @@ export class Outbox<M> {
       this.#turn.ref();
       return;
     }
-    const { send, now } = this.#options;
+    const { send, now, isChunk } = this.#options;
     const begun = now();
     send(to, message);
-    line.spentMs += now() - begun;
+    line.spentMs += (now() - begun) * (isChunk?.(message) === true ? CHUNK_TIMES : 1);
   }
 
   /** Waiting messages are lost. */

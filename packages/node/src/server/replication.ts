@@ -15,6 +15,7 @@ import { isRecord, isTotalOrderOutput, replica } from "@quorate/core";
 import type { Applied, NodeId, Plain, Protocol, Replica, Signature, State } from "@quorate/core";
 import type { TotalOrderProtocol, TotalOrderView } from "@quorate/core";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
+import { chunksIn } from "../protocols/runnable.ts";
 import { memoryShares, onReleased } from "../memory.ts";
 import { Shell } from "../shell/shell.ts";
 import type { Checkpoint } from "../storage/index.ts";
@@ -195,7 +196,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.ready = new Promise((resolve) => {
       this.#onReady = resolve;
     });
-    this.#outbox = new Outbox({ send: (to, message) => this.#send(to, message), now, onFailure });
+    const isChunk = (message: S["message"]): boolean => chunksIn(runnable, message).length > 0;
+    this.#outbox = new Outbox({ send: (to, message) => this.#send(to, message), isChunk, now, onFailure });
     this.#shell = new Shell<TotalOrderView<S>>({
       protocol: viewed(options.protocol),
       config: this.#config,
