@@ -1,6 +1,7 @@
 /** A member that was cut off catches up over a poor line while a client writes, with each protocol: soon, and with few copies. */
 
 import { describe, expect, onTestFinished, test } from "vitest";
+import { UNDER_WAY } from "../protocols/flow.ts";
 import { protocols } from "../protocols/index.ts";
 import { put } from "./testing/replication-rig.ts";
 import { Trio } from "./testing/trio-rig.ts";
@@ -40,6 +41,8 @@ for (const protocol of protocols.values()) {
           for (let left = seconds; left > 0; left--) {
             write("steady");
             await trio.pass(1_000);
+            const underWay = trio.bytes - (seconds - left + 1) * bytesPerSecond;
+            expect(underWay).toBeLessThan(UNDER_WAY.chunkBytesInflightMax + valueBytes + 100_000);
           }
           expect(lagging.store.revision).toBe(leader.store.revision);
           expect(trio.bytes / MISSED_BYTES).toSatisfy((times) => times > 0.9 && times < copies);
@@ -62,6 +65,16 @@ for (const protocol of protocols.values()) {
         const { expectCurrent } = await returned({ valueBytes, bytesPerSecond: MISSED_BYTES / 30 });
         await expectCurrent({ seconds: 37, copies: 1.1 });
       });
+
+      // Multi-Paxos counts from the last chunk that it has sent, and leaves the rest to the transport.
+      test.skipIf(runnable.name === "multi-paxos")(
+        "the protocol itself repeats no chunks while they arrive",
+        async () => {
+          const { trio, expectCurrent } = await returned({ bytesPerSecond: MISSED_BYTES / 30 });
+          trio.backsUp = false;
+          await expectCurrent({ seconds: 37, copies: 1.1 });
+        },
+      );
 
       test("lost chunks are sent again at once", async () => {
         const { trio, leader, halfway, expectCurrent } = await returned({});
