@@ -60,6 +60,7 @@ export default spec({
       preVote: given.preVote,
       checkQuorum: given.checkQuorum ? { electionTicks: 1 } : null,
       bytesPerMessageMax: 1_000_000,
+      chunkBytesInflightMax: 1_000_000,
     };
     const nodes = raftNodes({
       nodes: voters,

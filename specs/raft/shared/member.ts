@@ -24,6 +24,7 @@ const FEATURES = {
   checkQuorum: { electionTicks: 1 },
   reads: { type: "index" },
   bytesPerMessageMax: 1_000_000,
+  chunkBytesInflightMax: 1_000_000,
 } as const;
 
 /** The features of the nodes, and when writes reach their disks: `otherwise` if the nodes don't run as members. */
