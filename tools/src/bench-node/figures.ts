@@ -1,5 +1,6 @@
 /** The benchmark's figures. Each is measured on both kinds of servers, one after the other, in one run. */
 
+import { until } from "./calls.ts";
 import { Connection, Messages } from "./grpc.ts";
 import { load } from "./load.ts";
 import type { Load } from "./load.ts";
@@ -136,14 +137,6 @@ export function watchFanOut(watchers: number, puts: number): Figure {
       return { value: (watchers * puts) / seconds, detail: `${puts} puts in ${seconds.toFixed(2)} s` };
     },
   };
-}
-
-async function until(isSo: () => boolean): Promise<void> {
-  const end = performance.now() + 60_000;
-  while (!isSo()) {
-    if (performance.now() > end) throw new Error("Timed out after a minute.");
-    await new Promise((resolve) => setTimeout(resolve, 1));
-  }
 }
 
 /** The time from `kill -9` of the leader until another one has acknowledged a write. */

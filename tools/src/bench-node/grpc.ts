@@ -36,8 +36,11 @@ export class Messages {
 export class Connection {
   readonly #session: ClientHttp2Session;
 
-  constructor(endpoint: string) {
-    this.#session = connect(`http://${endpoint}`);
+  /** @param windowBytes how much the server may send before it has to wait */
+  constructor(endpoint: string, windowBytes?: number) {
+    const settings = windowBytes === undefined ? {} : { initialWindowSize: windowBytes };
+    this.#session = connect(`http://${endpoint}`, { settings });
+    if (windowBytes !== undefined) this.#session.once("connect", (session) => session.setLocalWindowSize(windowBytes));
     // The connections of a killed member fail; each call reports that itself.
     this.#session.on("error", () => undefined);
   }

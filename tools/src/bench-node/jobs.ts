@@ -5,37 +5,22 @@
  */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { errorText } from "@quorate/core/words";
-import { Connection } from "./grpc.ts";
-import { OtherClient } from "./other-client.ts";
-import { progressOf, say } from "./progress.ts";
+import { answered, callAll, CLIENTS, once } from "./calls.ts";
+import { HEAD, lineOf, observed } from "./observed.ts";
+import type { Observed } from "./observed.ts";
+import { say } from "./progress.ts";
 import { compact, deleteRange, get, grantLease, leases, put, putAll, range, rangeOfAll } from "./requests.ts";
 import { revisionIn, snapshot } from "./requests.ts";
 import type { Call } from "./requests.ts";
 import { Servers } from "./servers.ts";
-import type { Kind, Memory } from "./servers.ts";
+import type { Kind } from "./servers.ts";
 import { watchStolenTime } from "./stolen-time.ts";
 
 /** How much data the jobs have. */
 export type Data = { readonly keys: number; readonly valueBytes: number; readonly heapMiB?: number };
 
-type Observed = {
-  readonly seconds: number;
-  readonly processorSeconds: number;
-  /** The longest put of another client, in milliseconds. Null if there was none. */
-  readonly pauseMs: number | null;
-  /** Null for etcd, which has no event loop. */
-  readonly turnMs: number | null;
-  readonly memory: Memory | null;
-  readonly stolenPercent: number;
-  /** Why the job was not carried out, or null. */
-  readonly error: string | null;
-};
-
 type Job = { readonly name: string; readonly run: (servers: Servers, data: Data) => Promise<void> };
 
-const CLIENTS = 100;
-const CONNECTIONS = 8;
 const LEASE_TTL_S = 5;
 /** Primes, so that keys this far apart are all different, and each is on another page than the one before. */
 const STRIDE = { read: 6_007, write: 7_919 };
@@ -100,8 +85,7 @@ export async function runJobs(data: Data, kinds: readonly Kind[], directoryOf: (
     process.stdout.write(`${line}\n`);
   };
   print(`${data.keys.toLocaleString("en")} keys of ${data.valueBytes} bytes`);
-  const heads = ["seconds", "processor s", "pause ms", "turn ms", "memory MiB", "+ files MiB", "stolen %"];
-  print(`${"".padEnd(48)}${heads.map((head) => head.padStart(12)).join("")}`);
+  print(HEAD);
   for (const kind of kinds) {
     const servers = await Servers.start(kind, directoryOf(kind), { size: 1, sync: true, ...heapOf(data) });
     try {
@@ -121,42 +105,6 @@ export async function runJobs(data: Data, kinds: readonly Kind[], directoryOf: (
 
 function heapOf({ heapMiB }: Data): { readonly heapMiB?: number } {
   return heapMiB === undefined ? {} : { heapMiB };
-}
-
-function lineOf(kind: Kind, name: string, seen: Observed): string {
-  const { seconds, processorSeconds, pauseMs, turnMs, memory, stolenPercent, error } = seen;
-  const label = `${kind}: ${name}`.padEnd(48);
-  if (error !== null) return `${label}  ${error}`;
-  const rest = [pauseMs, turnMs, memory?.own ?? null, memory?.files ?? null, stolenPercent].map(wholeOf);
-  return `${label}${[seconds.toFixed(2), processorSeconds.toFixed(2), ...rest].map((text) => text.padStart(12)).join("")}`;
-}
-
-function wholeOf(figure: number | null): string {
-  return figure === null ? "-" : figure.toFixed(0);
-}
-
-/** Observes the member `place` during `act`, and a client of the member `asked`. */
-async function observed(servers: Servers, place: number, asked: number, act: () => Promise<void>): Promise<Observed> {
-  const other = await OtherClient.start(servers.endpoints[asked] ?? "");
-  // Reading the value resets it.
-  await servers.longestTurnMs(place);
-  const [start, processorBefore] = [performance.now(), servers.processorSeconds(place)];
-  const stolenPercent = watchStolenTime();
-  const error = await act().then(
-    () => null,
-    (reason: unknown) => errorText(reason),
-  );
-  const seconds = (performance.now() - start) / 1_000;
-  const pauseMs = await other.stop();
-  return {
-    seconds,
-    processorSeconds: servers.processorSeconds(place) - processorBefore,
-    pauseMs,
-    turnMs: await servers.longestTurnMs(place),
-    memory: servers.memoryOf(place),
-    stolenPercent: stolenPercent(),
-    error,
-  };
 }
 
 /** Kills all members, and waits until each of them serves again. Observes the one that takes the most processor time. */
@@ -248,39 +196,4 @@ function isServing(endpoints: readonly string[]): Promise<boolean> {
     () => true,
     () => false,
   );
-}
-
-function once(endpoints: readonly string[], call: Call): Promise<void> {
-  return answered(endpoints, call, () => undefined);
-}
-
-async function answered<T>(endpoints: readonly string[], call: Call, read: (response: Buffer) => T): Promise<T> {
-  const connection = new Connection(endpoints[0] ?? "");
-  try {
-    return read(await connection.call(call.path, call.request));
-  } finally {
-    connection.close();
-  }
-}
-
-async function callAll(
-  endpoints: readonly string[],
-  count: number,
-  what: string,
-  next: (number: number) => Call,
-): Promise<void> {
-  const connections = Array.from({ length: CONNECTIONS }, () => new Connection(endpoints[0] ?? ""));
-  const progress = progressOf(`  ${what}`, count);
-  let number = 0;
-  const client = async (_: unknown, at: number): Promise<void> => {
-    const connection = connections[at % CONNECTIONS];
-    while (connection !== undefined && number < count) {
-      const { path, request } = next(number);
-      number += 1;
-      await connection.call(path, request);
-      progress(number, 0);
-    }
-  };
-  await Promise.all(Array.from({ length: CLIENTS }, client));
-  for (const connection of connections) connection.close();
 }

@@ -9,6 +9,7 @@ import { errorText } from "@quorate/core/words";
 import { protocolNames } from "@quorate/node";
 import { CATCH_UP_CASES, CATCH_UP_HEAD, catchUpRow } from "./catch-up-cases.ts";
 import { measureCatchUp } from "./catch-up.ts";
+import { FAN_OUT_CASES, runFanOut } from "./fan-out.ts";
 import { failover, memoryAfter, putsAlone, putsAt, readsAt, recoveryOf, watchFanOut } from "./figures.ts";
 import type { Figure } from "./figures.ts";
 import { runJobs } from "./jobs.ts";
@@ -25,6 +26,7 @@ const USAGE = `Usage: npm run bench:node -- [options]
   --long        also memory after a million keys, and a start after 1 GiB of log: some minutes more
   --protocols   instead of all that: a table of the protocols that quorate runs, without etcd
   --catch-up    instead of all that: how a member catches up over a poor line, with each protocol; --only names a case or a protocol
+  --fan-out     instead of all that: the same as --jobs, for what goes to very many clients at once; --only names a case
   --jobs        instead of all that: processor time, pauses and memory of what takes a member long
   --keys N      with --jobs: how many keys it has then (100000)
   --bytes N     with --jobs: the size of their values (100)
@@ -44,6 +46,7 @@ type Values = {
   readonly long: boolean;
   readonly protocols: boolean;
   readonly "catch-up": boolean;
+  readonly "fan-out": boolean;
   readonly jobs: boolean;
   readonly keys: string;
   readonly bytes: string;
@@ -61,6 +64,7 @@ function read(): Values {
         long: { type: "boolean", default: false },
         protocols: { type: "boolean", default: false },
         "catch-up": { type: "boolean", default: false },
+        "fan-out": { type: "boolean", default: false },
         jobs: { type: "boolean", default: false },
         keys: { type: "string", default: "100000" },
         bytes: { type: "string", default: "100" },
@@ -113,6 +117,12 @@ if (values["catch-up"]) {
   process.exit(0);
 }
 if (spawnSync("etcd", ["--version"]).error !== undefined) fail("There is no etcd on this machine.");
+if (values["fan-out"]) {
+  const cases = FAN_OUT_CASES.filter(({ name }) => name.includes(values.only));
+  if (cases.length === 0) fail(`No case has "${values.only}" in its name.`);
+  await runFanOut(cases, ["quorate", "etcd"], folderOf);
+  process.exit(0);
+}
 if (values.jobs) {
   const data = {
     keys: wholeFrom(100, "keys", values.keys),

@@ -75,9 +75,17 @@ export function status(): Call {
   return encoded("Maintenance", "Status", {});
 }
 
-export function watch(key: string): Call {
-  return encoded("Watch", "Watch", { create_request: { key: Buffer.from(key) } });
+export function watch(key: string, end = ""): Call {
+  return encoded("Watch", "Watch", { create_request: { key: Buffer.from(key), range_end: Buffer.from(end) } });
 }
+
+/** A call of the service Election whose request has only a name. */
+export function election(method: "Leader" | "Observe", name: string): Call {
+  const request = protobuf.Writer.create().uint32(NAME_TAG).string(name).finish();
+  return { path: `/v3electionpb.Election/${method}`, request: framed(Buffer.from(request)) };
+}
+
+const NAME_TAG = (1 << 3) | 2;
 
 /** The leader's id in the answer to `status`, or "0" if there is none. */
 export function leaderIn(response: Buffer): string {

@@ -1,0 +1,53 @@
+/** The clients of a job. They open their own connections to the first endpoint, and close them. */
+
+import { setTimeout as pause } from "node:timers/promises";
+import { Connection } from "./grpc.ts";
+import { progressOf } from "./progress.ts";
+import type { Call } from "./requests.ts";
+
+export const CLIENTS = 100;
+const CONNECTIONS = 8;
+
+export function once(endpoints: readonly string[], call: Call): Promise<void> {
+  return answered(endpoints, call, () => undefined);
+}
+
+export async function answered<T>(endpoints: readonly string[], call: Call, read: (response: Buffer) => T): Promise<T> {
+  const connection = new Connection(endpoints[0] ?? "");
+  try {
+    return read(await connection.call(call.path, call.request));
+  } finally {
+    connection.close();
+  }
+}
+
+export async function callAll(
+  endpoints: readonly string[],
+  count: number,
+  what: string,
+  next: (number: number) => Call,
+): Promise<void> {
+  const connections = Array.from({ length: CONNECTIONS }, () => new Connection(endpoints[0] ?? ""));
+  const progress = progressOf(`  ${what}`, count);
+  let number = 0;
+  const client = async (_: unknown, at: number): Promise<void> => {
+    const connection = connections[at % CONNECTIONS];
+    while (connection !== undefined && number < count) {
+      const { path, request } = next(number);
+      number += 1;
+      await connection.call(path, request);
+      progress(number, 0);
+    }
+  };
+  await Promise.all(Array.from({ length: CLIENTS }, client));
+  for (const connection of connections) connection.close();
+}
+
+/** @throws Error (by rejection) after a minute */
+export async function until(isSo: () => boolean): Promise<void> {
+  const end = performance.now() + 60_000;
+  while (!isSo()) {
+    if (performance.now() > end) throw new Error("Timed out after a minute.");
+    await pause(1);
+  }
+}
