@@ -197,8 +197,8 @@ export const PLANTS: { readonly [name in PlantName]: Plant } = {
     load: ["registers", "lateWatchers"],
     faults: [],
     file: "api/watch/session.ts",
-    find: "if (!this.#isProgressWanted || this.#isPaused || !this.#isUpToDate()) return;",
-    replace: "if (!this.#isProgressWanted) return;",
+    find: "if (this.#isPaused || !this.#isUpToDate()) return;",
+    replace: "",
   },
   forgottenLeases: {
     about: "a new leader ends no lease that was granted before and is not renewed",

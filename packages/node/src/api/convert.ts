@@ -137,7 +137,7 @@ function revisionComparison(
   return { result: holds ? "notEqual" : "equal", revision: Number.MAX_SAFE_INTEGER };
 }
 
-export function keyValueMessage(kv: KeyValue): KeyValueMessage {
+function keyValueMessage(kv: KeyValue): KeyValueMessage {
   return {
     key: bufferOf(kv.key),
     createRevision: kv.createRevision,

@@ -42,3 +42,15 @@ test("the messages of calls and streams are counted in both directions, and arri
   expect(done).toEqual(["sent 20", "drained", "finished 0", "closed"]);
   expect(traffic).toEqual({ received: 15, sent: 27 });
 });
+
+test("a message in pieces counts with its bytes", () => {
+  let sent = 0;
+  const traffic = { onReceived: () => undefined, onSent: (bytes: number) => void (sent += bytes) };
+  const open = (stream: ServerStream) => {
+    stream.send([new Uint8Array(10), new Uint8Array(20)]);
+    return { message: () => undefined, end: () => undefined, drained: () => undefined, closed: () => undefined };
+  };
+  const [, method] = counted(["/a", { kind: "stream", open }], traffic);
+  if (method.kind === "stream") method.open({ send: () => true, finish: () => undefined }, context);
+  expect(sent).toBe(30);
+});

@@ -21,7 +21,7 @@ export function counted([path, method]: NamedMethod, traffic: Traffic): NamedMet
   const open = (stream: ServerStream, context: Parameters<typeof method.open>[1]): StreamHandler => {
     const sending: ServerStream = {
       send(message) {
-        traffic.onSent(message.length);
+        traffic.onSent(bytesOfAnswer(message));
         return stream.send(message);
       },
       finish: (status) => stream.finish(status),

@@ -6,6 +6,7 @@
 import { range, revisionOf, versionAfter } from "../../store/index.ts";
 import type { StoreState } from "../../store/index.ts";
 import type { KeyValue } from "../../store/types.ts";
+import { firstSlice } from "../time-slices.ts";
 import { BY_AGE } from "./line.ts";
 import type { Line } from "./line.ts";
 
@@ -41,7 +42,7 @@ export class Observer {
       const isNew = leader !== null && leader.modRevision !== this.#shown?.modRevision;
       [this.#shown, this.#wasVacant] = [leader, leader === null];
       if (!isNew) {
-        this.#stopWatching = line.onChange(leader, revision, this.show);
+        this.#stopWatching = line.onChange(leader, revision, this.#showSoon);
         return;
       }
       if (!send(leader, revision)) return;
@@ -52,6 +53,11 @@ export class Observer {
     this.#isOpen = false;
     this.#stopWatching();
   }
+
+  /** One change may wake thousands of observers. */
+  readonly #showSoon = (): void => {
+    firstSlice().then(this.show).catch(this.#fail);
+  };
 
   /** A search also fails if its last observer is closed. */
   readonly #fail = (error: unknown): void => {

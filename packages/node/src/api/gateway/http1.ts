@@ -8,6 +8,7 @@ import type { Work } from "../transport/exchange.ts";
 import { QUEUE_BYTES_MAX } from "../transport/h2/stream.ts";
 import type { StreamListener } from "../transport/h2/stream.ts";
 import { SILENCE_MS } from "../transport/keepalive.ts";
+import { hasShare, LONG_BYTES, onLongSent } from "../transport/sending-share.ts";
 import type { HeaderFields, WebRequest } from "../transport/web-request.ts";
 import { answer, errorAnswer } from "./answers.ts";
 
@@ -135,7 +136,7 @@ class Http1Request implements WebRequest {
     this.#response = response;
     request.on("data", (piece: Buffer) => this.listener?.data(piece));
     request.on("end", () => this.listener?.end());
-    response.on("drain", () => this.listener?.drained());
+    response.on("drain", () => this.pump());
     response.on("close", () => {
       this.#isClosed = true;
       this.listener?.closed();
@@ -168,7 +169,19 @@ class Http1Request implements WebRequest {
 
   send(piece: Buffer): boolean {
     if (!this.#isClosed) this.#response.write(piece);
-    return this.#response.writableLength < QUEUE_BYTES_MAX;
+    if (this.queuedBytes <= LONG_BYTES) return true;
+    onLongSent(piece.length);
+    return this.#hasRoom();
+  }
+
+  /** Lets the sender go on, if there is room. */
+  pump(): void {
+    if (!this.#isClosed && this.#hasRoom()) this.listener?.drained();
+  }
+
+  /** If it returns false, `pump` is called later. */
+  #hasRoom(): boolean {
+    return this.queuedBytes < QUEUE_BYTES_MAX && hasShare(this);
   }
 
   end(): void {

@@ -14,7 +14,7 @@ import type { HeaderFields, WebRequest } from "../transport/web-request.ts";
 import { answer, errorAnswer, JSON_TYPE, streamErrorAnswer } from "./answers.ts";
 import { bytesOfJson } from "./from-json.ts";
 import { JsonValues, tooLarge } from "./json-values.ts";
-import { longJsonOf } from "./long-json.ts";
+import { longJsonOf, WHOLE_BYTES } from "./long-json.ts";
 import type { Shape } from "./shapes.ts";
 import { jsonOf } from "./to-json.ts";
 
@@ -180,9 +180,10 @@ export class JsonExchange implements Exchange, StreamListener {
   *#line(message: Message): Generator<Buffer, void> {
     const pieces = message instanceof Uint8Array ? [message] : message;
     const { response } = this.#forms;
-    if (pieces.length === 1) return yield Buffer.from(`{"result":${jsonOf(response, pieces)}}\n`);
+    const bytes = bytesOfAnswer(message);
+    if (bytes <= WHOLE_BYTES) return yield Buffer.from(`{"result":${jsonOf(response, pieces)}}\n`);
     yield Buffer.from('{"result":');
-    yield* longJsonOf(response, pieces, bytesOfAnswer(message));
+    yield* longJsonOf(response, pieces, bytes);
     yield Buffer.from("}\n");
   }
 

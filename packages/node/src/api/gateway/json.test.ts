@@ -123,6 +123,15 @@ test("a long answer that is one piece is not copied as a whole", () => {
   expect(Buffer.concat(sent).toString()).toBe(jsonOf(shape, [bytes]));
 });
 
+test.each([0, 1, 2])("a value of a megabyte and %i bytes becomes JSON in parts", (more) => {
+  const value = Buffer.from(Array.from({ length: 2 ** 20 + more }, (_, at) => at % 251));
+  const bytes = encoder<object>("etcdserverpb.RangeResponse")({ kvs: [{ key: Buffer.from("k"), value, lease: 5 }] });
+  const shape = shapeOf("etcdserverpb.RangeResponse");
+  const sent = [...longJsonOf(shape, [bytes], bytes.length)];
+  expect(Math.max(...sent.map(({ length }) => length))).toBeLessThan(value.length / 8);
+  expect(Buffer.concat(sent).toString() === jsonOf(shape, [bytes])).toBe(true);
+});
+
 test("the sources of a long answer are released when its client leaves", () => {
   let isReleased = false;
   const pieces = function* (): Generator<Buffer, void> {

@@ -5,8 +5,10 @@ import { bufferOver } from "../transport/frames.ts";
 import type { Shape } from "./shapes.ts";
 import { fieldText, LENGTH_DELIMITED, Members } from "./to-json.ts";
 
-/** Messages within a message are converted as a whole up to this size. */
-const WHOLE_BYTES = 64 * 1024;
+/** Messages, keys and values are converted as a whole up to this size. */
+export const WHOLE_BYTES: number = 64 * 1024;
+/** Longer keys and values are converted in parts of this size. It is a multiple of three, so that only the last one is padded. */
+const BASE64_BYTES = 48 * 1024;
 /** Texts are sent together up to this length. */
 const TEXT_LENGTH = 64 * 1024;
 /** So many bytes of a piece are taken at once, unless a field needs more. */
@@ -46,6 +48,10 @@ function* messageParts(shape: Shape, source: Source, length: number): Generator<
       source.skip(reader.pos);
       yield members.before(field);
       yield* messageParts(field.value.shape(), source, inner);
+    } else if (inner > WHOLE_BYTES && field?.value.type === "bytes") {
+      source.skip(reader.pos);
+      yield members.before(field);
+      yield* base64Parts(source, inner);
     } else {
       yield* source.demand(reader.pos + inner);
       const whole = protobuf.Reader.create(source.bytes);
@@ -55,6 +61,17 @@ function* messageParts(shape: Shape, source: Source, length: number): Generator<
     }
   }
   yield members.end();
+}
+
+function* base64Parts(source: Source, length: number): Generator<string, void> {
+  yield '"';
+  for (let left = length; left > 0; left -= BASE64_BYTES) {
+    const count = Math.min(left, BASE64_BYTES);
+    yield* source.demand(count);
+    yield source.bytes.toString("base64", 0, count);
+    source.skip(count);
+  }
+  yield '"';
 }
 
 /** The bytes of a message, as far as they have been demanded. */

@@ -1,20 +1,25 @@
 /** The service Election of etcd's package v3electionpb. */
 
 import { bufferOf } from "../../server/backend.ts";
+import { encoder } from "../codec.ts";
 import { changeIfThere, Contenders, isAlive, leaseOrNew, LOST_PLACE, putOf } from "../contenders/contenders.ts";
 import type { Place } from "../contenders/line.ts";
 import type { Lines } from "../contenders/lines.ts";
 import { Observer } from "../contenders/observer.ts";
-import { grantableLeaseIdOf, keyValueMessage, textOf } from "../convert.ts";
+import { grantableLeaseIdOf, textOf } from "../convert.ts";
 import { fail } from "../errors.ts";
 import { leaseIdToInt64, numberOf } from "../int64.ts";
 import type { ApiMember } from "../member.ts";
 import type { CampaignRequest, CampaignResponse, HeaderResponse, LeaderKey, LeaderRequest } from "../messages.ts";
-import type { LeaderResponse, ProclaimRequest, ResignRequest } from "../messages.ts";
-import { demandVoter, stream, voterUnary } from "../methods.ts";
+import type { LeaderResponse, ProclaimRequest, ResignRequest, ResponseHeader } from "../messages.ts";
+import { demandVoter, Encoded, stream, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
 import { CODE } from "../status.ts";
 import type { Status } from "../status.ts";
+import { firstSlice } from "../time-slices.ts";
+import { LONG_BYTES } from "../transport/sending-share.ts";
+import { bytesOfAnswer, messageOf } from "../transport/transport.ts";
+import type { Message } from "../transport/transport.ts";
 
 const service = { package: "v3electionpb", service: "Election" };
 
@@ -58,8 +63,12 @@ export function electionMethods(member: ApiMember, lines: Lines): readonly Named
 
     voterUnary<LeaderRequest, LeaderResponse>(member, { ...service, method: "Leader" }, async ({ name }, _, client) => {
       await member.backend.linearize();
-      const leader = (await new Contenders(member, lines.of(textOf(name), client)).first()) ?? fail(NO_LEADER);
-      return { header: member.header(), kv: keyValueMessage(leader) };
+      const line = lines.of(textOf(name), client);
+      const leader = (await new Contenders(member, line).first()) ?? fail(NO_LEADER);
+      const response = leaderResponse(member.header(), line.fieldOf(leader));
+      // A thousand calls can wait for the same moment, and a long response may have to become JSON.
+      if (bytesOfAnswer(response) > LONG_BYTES) await firstSlice();
+      return new Encoded(response);
     }),
 
     observe(member, lines),
@@ -74,6 +83,12 @@ export function electionMethods(member: ApiMember, lines: Lines): readonly Named
   ];
 }
 
+const encodeHeader = encoder<HeaderResponse>(`${service.package}.LeaderResponse`);
+
+function leaderResponse(header: ResponseHeader, leaderField: Uint8Array): Message {
+  return messageOf([encodeHeader({ header }), leaderField]);
+}
+
 function placeOf({ key, rev }: LeaderKey): Place {
   return { key: textOf(key), createRevision: numberOf(rev) };
 }
@@ -82,7 +97,7 @@ function observe(member: ApiMember, lines: Lines): NamedMethod {
   return stream<LeaderRequest, LeaderResponse>(
     member,
     { service: `${service.package}.${service.service}`, method: "Observe" },
-    (send, _server, _context, onFailure) => {
+    (_send, server, _context, onFailure) => {
       let observer: Observer | null = null;
       let leaveLine = (): void => undefined;
       let isOpen = true;
@@ -97,12 +112,14 @@ function observe(member: ApiMember, lines: Lines): NamedMethod {
           if (!isOpen) return;
           // A further request replaces the last one.
           stop();
+          const line = lines.of(textOf(name), { onClosed: (listener) => (leaveLine = listener) });
           observer = new Observer({
-            line: lines.of(textOf(name), { onClosed: (listener) => (leaveLine = listener) }),
+            line,
             store: () => member.backend.store(),
-            send: (leader, revision) => send({ header: member.header(revision), kv: keyValueMessage(leader) }),
+            send: (leader, revision) => server.send(leaderResponse(member.header(revision), line.fieldOf(leader))),
             onFailure,
           });
+          await firstSlice();
           observer.show();
         },
         end: () => undefined,

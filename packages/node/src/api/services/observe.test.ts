@@ -3,9 +3,11 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { del, put } from "../../store/testing/requests.ts";
 import type { ClientCommand, PutOp } from "../../store/types.ts";
+import { Line } from "../contenders/line.ts";
 import { call, campaign, encoded, header, name, openCalls, served } from "../testing/contending.ts";
 import { useContenders, waiters, waiting, watching } from "../testing/contending.ts";
 import { lines, open } from "../testing/web.ts";
+import * as timeSlices from "../time-slices.ts";
 import { ERROR, frameOf, numberFrame, TYPE } from "../transport/h2/framing.ts";
 import { data, headers, RawClient } from "../transport/h2/raw-client.ts";
 
@@ -132,5 +134,58 @@ describe("an observer that is behind", () => {
     served.backend.apply([proclaimed("first")]);
     const commands = [proclaimed("compacted"), proclaimed("last"), { type: "compact", revision: 4 } as const];
     expect(await observed(commands)).toEqual(["first", "last"]);
+  });
+});
+
+describe("many clients of one election", () => {
+  const CLIENTS = 6;
+  const value = "v".repeat(100_000);
+
+  /** Returns a function that counts the encodings of the leader, and the slices that calls have waited for. */
+  function counting(): () => readonly number[] {
+    const [fields, slices] = [vi.spyOn(Line.prototype, "fieldOf"), vi.spyOn(timeSlices, "firstSlice")];
+    onTestFinished(() => {
+      fields.mockRestore();
+      slices.mockRestore();
+    });
+    return () => [new Set(fields.mock.results.map((result) => result.value)).size, slices.mock.calls.length];
+  }
+
+  test("observe a new value in the time that reads share, from the same memory", async () => {
+    await campaign(10, "one");
+    const all = [];
+    for (let count = 0; count < CLIENTS; count++) {
+      const [request, answered] = open(served.address, "/v3/election/observe");
+      request.end(JSON.stringify({ name }));
+      const seen = lines(await answered);
+      await seen.next();
+      all.push(seen);
+    }
+    const counts = counting();
+    served.backend.apply([put("job/a", value, { lease: "10" })]);
+    for (const seen of all)
+      expect((await seen.next()).value).toMatchObject({ result: { kv: { value: encoded(value) } } });
+    expect(counts()).toEqual([1, CLIENTS]);
+    for (const seen of all) await seen.return();
+  });
+
+  test("ask for a large leader in the same way, and for a small one at once", async () => {
+    await campaign(10, "one");
+    // It keeps the line, as calls at the same time do.
+    const [request, answered] = open(served.address, "/v3/election/observe");
+    request.end(JSON.stringify({ name }));
+    const response = await answered;
+    const counts = counting();
+    expect(await call("election/leader", { name })).toMatchObject({ kv: { value: encoded("one"), lease: "10" } });
+    expect(counts()).toEqual([1, 0]);
+    served.backend.apply([put("job/a", value, { lease: "10" })]);
+    for (let count = 0; count < CLIENTS; count++) {
+      expect(await call("election/leader", { name })).toMatchObject({
+        header: header(3),
+        kv: { value: encoded(value) },
+      });
+    }
+    expect(counts()).toEqual([2, 1 + CLIENTS]);
+    response.destroy();
   });
 });

@@ -62,6 +62,15 @@ export type LongMessage = {
 export type Message = Uint8Array | readonly Uint8Array[];
 export type Answer = Message | LongMessage;
 
+/** Up to this size, copying costs less than sending the pieces one by one. */
+const COPIED_BYTES_MAX = 16 * 1024;
+
+/** A message of pieces that other messages may share. */
+export function messageOf(pieces: readonly Uint8Array[]): Message {
+  const bytes = bytesOfAnswer(pieces);
+  return bytes > COPIED_BYTES_MAX ? pieces : Buffer.concat(pieces, bytes);
+}
+
 export function bytesOfAnswer(answer: Answer): number {
   if (answer instanceof Uint8Array) return answer.length;
   return "bytes" in answer ? answer.bytes : answer.reduce((sum, { length }) => sum + length, 0);

@@ -6,107 +6,52 @@
  * behind. Either way a watcher receives its events in the order of revisions, each once, since it is in only one of the two
  * places and `next` is its next revision.
  *
- * A single command can change all keys. Both ways therefore work in slices, with turns of the event loop between them.
+ * A single command can change all keys, or concern all watchers. Both ways therefore work in slices, with turns of the event loop
+ * between them. Writes go on during a delivery, and the next one has them all. If they are too many for one, their watchers fall behind.
  */
 
 import type { Backend } from "../../server/backend.ts";
-import { StorageError } from "../../storage/error.ts";
-import { compactedOf, eventsSince, revisionOf } from "../../store/index.ts";
-import type { Bytes, Events, Slices, StoreState } from "../../store/index.ts";
-import { TURN_MS } from "../time-slices.ts";
-import { EncodedEvent, Joiner, LatestResponse } from "./responses.ts";
+import { compactedOf, eventsSince, Pace, revisionOf } from "../../store/index.ts";
+import type { Bytes, Slices, StoreState } from "../../store/index.ts";
+import type { Batch } from "./batch.ts";
+import { Dispatch } from "./dispatch.ts";
+import { EventResponses } from "./responses.ts";
 import type { WatchSession } from "./session.ts";
-import { WatcherIndex, accepts } from "./watcher.ts";
-import type { Watcher } from "./watcher.ts";
+import { SlicedWork } from "./sliced-work.ts";
+import { WatcherIndex } from "./watcher.ts";
+import type { Group, Watcher } from "./watcher.ts";
 
-/** The amount of history that is read, and the amount that is sent, before other work runs. */
+/** The amount of history that is read for one stream, and the amount that is sent, before it is the next stream's turn. */
 const SLICE_EVENTS_MAX = 1_000;
 const SLICE_BYTES_MAX = 1024 * 1024;
+
+/** Joined events have about this size. */
+const PIECE_BYTES = 64 * 1024;
+
+/** The store from before a compaction waits until its events are delivered, and takes memory. With more of them, nothing pauses. */
+export const STORES_MAX = 8;
 
 /** The number of streams, and of watchers in all of them; `slow` are those that are not up to date. */
 export type WatchFigures = { readonly streams: number; readonly watchers: number; readonly slow: number };
 
-/** From this number on, events that a watcher receives together are joined. */
-const MANY = 64;
-/** Joined events have about this size. */
-const PIECE_BYTES = 64 * 1024;
-
-/** One revision's events for one watcher. The first fields, `joined` in number, are joined ones. */
-type Fields = { revision: number; fields: Uint8Array[]; bytes: number; joined: number };
-
-/** The events of some revisions, by watcher. */
-class Dispatch {
-  readonly found = new Map<Watcher, Fields[]>();
-  /** Those with many events that are not joined yet. */
-  #long: Fields[] = [];
-  readonly #pieceBytes: number;
-  /** The size of what was read, and of what is to be sent. */
-  bytes = 0;
-
-  constructor(pieceBytes: number) {
-    this.#pieceBytes = pieceBytes;
-  }
-
-  take({ revision, events }: Events, index: WatcherIndex): void {
-    for (const event of events) {
-      const encoded = new EncodedEvent(event);
-      this.bytes += event.kv.value.length + (event.prevKv?.value.length ?? 0);
-      index.at(event.kv.key, (watcher) => {
-        if (revision >= watcher.next && accepts(watcher, event)) {
-          this.#add(watcher, revision, encoded.field(watcher.prevKv));
-        }
-      });
-    }
-    if (this.#long.length === 0) return;
-    const joiner = new Joiner(this.#pieceBytes);
-    for (const long of this.#long) {
-      const fields = long.fields.splice(long.joined);
-      for (const piece of joiner.joined(fields)) long.fields.push(piece);
-      long.joined = long.fields.length;
-    }
-    this.#long = [];
-  }
-
-  #add(watcher: Watcher, revision: number, field: Uint8Array): void {
-    this.bytes += field.length;
-    const revisions = this.found.get(watcher);
-    const last = revisions?.at(-1);
-    if (revisions === undefined || last?.revision !== revision) {
-      const first = { revision, fields: [field], bytes: field.length, joined: 0 };
-      if (revisions === undefined) this.found.set(watcher, [first]);
-      else revisions.push(first);
-      return;
-    }
-    last.fields.push(field);
-    last.bytes += field.length;
-    if (last.fields.length - last.joined === MANY) this.#long.push(last);
-  }
-}
-
 export class WatchHub {
+  readonly responses: EventResponses = new EventResponses();
   readonly #backend: Backend;
   readonly #pieceBytes: number;
   readonly #synced = new WatcherIndex();
   readonly #sessions = new Set<WatchSession>();
   /** Sessions with watchers that are behind and room to send; the first has waited longest. */
   readonly #waiting = new Set<WatchSession>();
-  /** Sessions whose clients asked for progress while not all of their watchers were up to date. */
+  /** Sessions that have to report progress, and could not so far. */
   readonly #wantingProgress = new Set<WatchSession>();
   readonly #stop: () => void;
-  /** Valid only during one dispatch, since the header contains the current term. */
-  readonly latest: LatestResponse = new LatestResponse();
   /** The latest store whose events are delivered, or being delivered. */
   #store: StoreState;
   /** Later ones. */
-  #applied: StoreState[] = [];
-  /** The rest of a delivery to the up-to-date watchers. */
-  #delivery: Slices<void> | null = null;
-  #deliveryTurn: NodeJS.Immediate | null = null;
-  /** The rest of a slice of history. */
-  #catchingUp: { readonly session: WatchSession; readonly slices: Slices<void> } | null = null;
-  #turn: NodeJS.Immediate | null = null;
-  /** Whether events could not be read. Delivering later ones would leave a gap. */
-  #isHalted = false;
+  readonly #applied: StoreState[] = [];
+  #isDelivering = false;
+  readonly #deliveries = new SlicedWork(() => this.#nextDelivery());
+  readonly #catchingUp = new SlicedWork(() => this.#nextInLine());
 
   /** @param fragmentBytes the size of the responses to watchers that ask for fragments */
   constructor(backend: Backend, fragmentBytes: number) {
@@ -125,12 +70,15 @@ export class WatchHub {
     return revisionOf(this.#applied.at(-1) ?? this.#store);
   }
 
+  /** Whether some up-to-date watchers may still lack events up to `revision`. */
+  get isDelivering(): boolean {
+    return this.#isDelivering;
+  }
+
   close(): void {
     this.#stop();
-    if (this.#turn !== null) clearImmediate(this.#turn);
-    if (this.#deliveryTurn !== null) clearImmediate(this.#deliveryTurn);
-    this.#turn = null;
-    this.#deliveryTurn = null;
+    this.#deliveries.stop();
+    this.#catchingUp.stop();
   }
 
   /** Begins to deliver everything applied since the last call, so that later answers describe the current store. */
@@ -149,19 +97,19 @@ export class WatchHub {
     watcher.session.behind.delete(watcher);
   }
 
-  /** Whether the watcher has received all events up to `revision`. */
+  /** Whether the watcher has received all events up to `revision`. Ask between deliveries. */
   isUpToDate(watcher: Watcher): boolean {
-    return !this.#isHalted && this.#delivery === null && this.#synced.has(watcher) && watcher.next <= this.revision + 1;
+    return this.#synced.has(watcher) && watcher.next <= this.revision + 1;
   }
 
   /** Called when the session has room to send. */
   wake(session: WatchSession): void {
     if (session.behind.size === 0) return;
     this.#waiting.add(session);
-    this.#turn ??= setImmediate(() => this.#takeTurn());
+    this.#catchingUp.runSoon();
   }
 
-  /** Tells the session about each new revision until it has reported its progress. */
+  /** Lets the session try to report its progress after each delivery. */
   wantProgress(session: WatchSession, isWanted: boolean): void {
     if (isWanted) this.#wantingProgress.add(session);
     else this.#wantingProgress.delete(session);
@@ -181,7 +129,6 @@ export class WatchHub {
     this.#sessions.delete(session);
     this.#waiting.delete(session);
     this.#wantingProgress.delete(session);
-    if (this.#catchingUp?.session === session) this.#catchingUp = null;
   }
 
   #onApplied(store: StoreState): void {
@@ -194,7 +141,8 @@ export class WatchHub {
     const last = this.#applied.at(-1);
     if (last !== undefined && compactedOf(last) === compactedOf(store)) this.#applied.pop();
     this.#applied.push(store);
-    if (this.#deliveryTurn === null) this.#deliverInTurns();
+    if (this.#applied.length > STORES_MAX) this.#deliveries.finish();
+    else this.#deliveries.runNow();
   }
 
   /** Whether there is nothing to deliver, and no delivery to finish. */
@@ -202,65 +150,45 @@ export class WatchHub {
     return (
       this.#synced.size === 0 &&
       this.#wantingProgress.size === 0 &&
-      this.#delivery === null &&
+      !this.#deliveries.isBusy &&
       this.#applied.length === 0
     );
   }
 
-  #deliverInTurns(): void {
-    this.#deliveryTurn = null;
-    if (this.#isHalted) return;
-    const end = performance.now() + TURN_MS;
-    for (;;) {
-      if (this.#delivery === null) {
-        const store = this.#applied.shift();
-        if (store === undefined) break;
-        this.#delivery = this.#deliver(store);
-      }
-      const step = this.#advance(this.#delivery);
-      if (step === "halted") return;
-      if (step === "done") this.#delivery = null;
-      else if (performance.now() >= end) {
-        this.#deliveryTurn = setImmediate(() => this.#deliverInTurns());
-        return;
-      }
-    }
-    for (const session of this.#wantingProgress) session.reportWantedProgress();
-  }
-
-  /** Runs one slice. Storage reports a damaged page to the node, which then stops. */
-  #advance(slices: Slices<void>): "more" | "done" | "halted" {
-    try {
-      return slices.next().done === true ? "done" : "more";
-    } catch (error) {
-      if (!(error instanceof StorageError) || error.fault !== "corrupt") throw error;
-      this.#isHalted = true;
-      return "halted";
-    }
+  #nextDelivery(): Slices<void> | null {
+    const store = this.#applied.shift();
+    return store === undefined ? null : this.#deliver(store);
   }
 
   *#deliver(store: StoreState): Slices<void> {
     const from = this.revision + 1;
     // Watchers that are added from now on begin with a later revision, or catch up.
     this.#store = store;
+    this.#isDelivering = true;
     // Events are missing only if the member has taken over another's state. Before a compaction is applied, listeners receive
     // the store from before.
-    if (compactedOf(store) > from) this.#cancelCompacted(this.#synced, from);
-    const dispatch = new Dispatch(this.#pieceBytes);
+    if (compactedOf(store) > from) yield* cancelCompacted(this.#synced, compactedOf(store));
+    const dispatch = new Dispatch(this.#synced, this.#pieceBytes);
     // A single command may change many keys without watchers.
     const isWanted = (key: Bytes): boolean => this.#synced.hasAt(key);
     const parts = this.#synced.size === 0 ? [] : eventsSince(store, from, isWanted, this.#synced.wantsPrevKvs);
     for (const part of parts) {
-      dispatch.take(part, this.#synced);
+      yield* dispatch.take(part);
       yield;
     }
-    for (const [watcher, revisions] of dispatch.found) {
-      // It may have been canceled in the meantime.
-      if (!this.#synced.has(watcher)) continue;
-      const rest = watcher.session.deliver(watcher, revisions, revisionOf(store));
-      if (rest !== null) this.#fallBehind(watcher, rest);
+    const pace = new Pace();
+    for (const [{ watchers }, batch] of dispatch.batches) {
+      for (const watcher of watchers) {
+        const rest = watcher.session.deliver(watcher, batch, revisionOf(store));
+        if (rest !== null) this.#fallBehind(watcher, rest);
+        if (pace.onRead(batch.bytes) !== null) yield;
+      }
     }
-    this.latest.forget();
+    this.#isDelivering = false;
+    for (const session of this.#wantingProgress) {
+      session.reportProgress();
+      yield;
+    }
   }
 
   #fallBehind(watcher: Watcher, next: number): void {
@@ -270,20 +198,10 @@ export class WatchHub {
     this.wake(watcher.session);
   }
 
-  #takeTurn(): void {
-    this.#turn = null;
-    if (this.#isHalted) return;
-    const current = this.#catchingUp ?? this.#nextInLine();
-    if (current === null) return;
-    this.#catchingUp = this.#advance(current.slices) === "done" ? null : current;
-    if (this.#catchingUp === null && !current.session.isPaused) this.wake(current.session);
-    if (this.#catchingUp !== null || this.#waiting.size > 0) this.#turn ??= setImmediate(() => this.#takeTurn());
-  }
-
-  #nextInLine(): { readonly session: WatchSession; readonly slices: Slices<void> } | null {
+  #nextInLine(): Slices<void> | null {
     for (const session of this.#waiting) {
       this.#waiting.delete(session);
-      if (!session.isPaused) return { session, slices: this.#catchUp(session) };
+      if (!session.isPaused) return this.#catchUp(session);
     }
     return null;
   }
@@ -291,44 +209,64 @@ export class WatchHub {
   /** Reads a limited amount of history for all of a session's watchers that are behind. */
   *#catchUp(session: WatchSession): Slices<void> {
     const { behind } = session;
-    this.#cancelCompacted(behind, 0);
     // Those that are added from now on have to wait for the next time.
     const [store, watchers] = [this.#store, [...behind]];
+    const firsts = new Map<Group, number>();
+    for (const [watcher, group] of watchers) {
+      if (watcher.next < compactedOf(store)) session.cancelCompacted(watcher, compactedOf(store));
+      else firsts.set(group, Math.min(watcher.next, firsts.get(group) ?? Infinity));
+    }
+    const { batches, last } = yield* this.#history(store, behind, firsts);
+    const pace = new Pace();
+    for (const [watcher, group] of watchers) {
+      if (!behind.has(watcher)) continue;
+      const batch = batches.get(group);
+      const rest = batch === undefined ? null : session.deliver(watcher, batch, last);
+      watcher.next = rest ?? Math.max(watcher.next, last + 1);
+      // The delivery cancels a watcher whose response would be too long.
+      if (watcher.next > this.revision && behind.has(watcher)) {
+        behind.delete(watcher);
+        this.#synced.add(watcher);
+      }
+      if (pace.onRead(session.isPaused ? 0 : (batch?.bytes ?? 0)) !== null) yield;
+    }
+    if (!this.#sessions.has(session)) return;
+    session.reportProgress();
+    if (!session.isPaused) this.wake(session);
+  }
+
+  /** The events for these groups, each from its first revision on, up to the revision `last`. */
+  *#history(
+    store: StoreState,
+    index: WatcherIndex,
+    firsts: ReadonlyMap<Group, number>,
+  ): Slices<{ readonly batches: ReadonlyMap<Group, Batch>; readonly last: number }> {
     let last = revisionOf(store);
-    const from = watchers.reduce((least, { next }) => Math.min(least, next), last + 1);
-    const dispatch = new Dispatch(this.#pieceBytes);
+    let from = last + 1;
+    for (const first of firsts.values()) from = Math.min(from, first);
+    const dispatch = new Dispatch(index, this.#pieceBytes, (group) => firsts.get(group) ?? Infinity);
     let changes = 0;
     const isWanted = (key: Bytes): boolean => {
       changes += 1;
-      return behind.hasAt(key);
+      return index.hasAt(key);
     };
-    for (const part of eventsSince(store, from, isWanted, behind.wantsPrevKvs)) {
-      dispatch.take(part, behind);
+    for (const part of eventsSince(store, from, isWanted, index.wantsPrevKvs)) {
+      yield* dispatch.take(part);
       if (!part.isLast) yield;
       else if (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= SLICE_BYTES_MAX) {
         last = part.revision;
         break;
       }
     }
-    for (const watcher of watchers) {
-      if (!behind.has(watcher)) continue;
-      const revisions = dispatch.found.get(watcher) ?? [];
-      watcher.next = session.deliver(watcher, revisions, last) ?? Math.max(watcher.next, last + 1);
-      // The delivery cancels a watcher whose response would be too long.
-      if (!behind.has(watcher)) continue;
-      if (watcher.next <= this.revision) continue;
-      behind.delete(watcher);
-      this.#synced.add(watcher);
-    }
-    this.latest.forget();
-    session.reportWantedProgress();
+    return { batches: dispatch.batches, last };
   }
+}
 
-  /** Cancels watchers whose next revision was compacted. `seenBefore` is the first revision that none of them has received. */
-  #cancelCompacted(index: WatcherIndex, seenBefore: number): void {
-    const compacted = compactedOf(this.#store);
-    for (const watcher of index) {
-      if (Math.max(watcher.next, seenBefore) < compacted) watcher.session.cancelCompacted(watcher, compacted);
-    }
+/** Cancels the watchers that have not received the revisions before `compacted`, unless they begin later. */
+function* cancelCompacted(index: WatcherIndex, compacted: number): Slices<void> {
+  const pace = new Pace();
+  for (const [watcher] of index) {
+    if (watcher.next < compacted) watcher.session.cancelCompacted(watcher, compacted);
+    if (pace.onRead(0) !== null) yield;
   }
 }

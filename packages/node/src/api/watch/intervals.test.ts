@@ -29,6 +29,11 @@ test("the tree finds the same intervals around a key as a search through all of 
           .map(({ value }) => value);
         const ordered = (values: number[]) => values.sort((a, b) => a - b);
         expect(ordered(found)).toEqual(ordered(expected));
+        expect(tree.hasAt(at)).toBe(expected.length > 0);
+      }
+      for (const { range: its, value } of actions) {
+        const interval = intervalOf(its);
+        expect(tree.get(interval)?.has(value) ?? false).toBe(all.has(JSON.stringify([interval, value])));
       }
     }),
     { numRuns: 500 },

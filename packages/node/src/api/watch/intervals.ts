@@ -41,6 +41,28 @@ export class IntervalTree<Value> {
     this.#root = deleted(this.#root, interval, value);
   }
 
+  /** The values with exactly this interval. */
+  get(interval: Interval): ReadonlySet<Value> | undefined {
+    let node = this.#root;
+    while (node !== null) {
+      const order = compareIntervals(interval, node.interval);
+      if (order === 0) return node.values;
+      node = order < 0 ? node.left : node.right;
+    }
+    return undefined;
+  }
+
+  /** Whether any interval contains `key`. */
+  hasAt(key: Bytes): boolean {
+    let node = this.#root;
+    while (node !== null) {
+      if (node.interval.start <= key && key < node.interval.end) return true;
+      // If an interval on the left ends after the key without containing it, it starts after it, and so do all on the right.
+      node = node.left !== null && node.left.maxEnd > key ? node.left : node.right;
+    }
+    return false;
+  }
+
   /** Calls `found` with each value whose interval contains `key`. */
   at(key: Bytes, found: (value: Value) => void): void {
     visit(this.#root, key, found);

@@ -5,7 +5,7 @@ import { ApiClient } from "../testing/client.ts";
 import type { ApiStream } from "../testing/client.ts";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
-import { Joiner } from "./responses.ts";
+import { Joiner } from "./batch.ts";
 
 const KEYS = 60;
 const VALUE_BYTES = 60_000;
@@ -121,9 +121,11 @@ test("fragments are small if requests have to be", async () => {
 
 test("watchers with equal events share them, whichever others there are", () => {
   const joiner = new Joiner(10);
-  const [some, others] = [0, 1].map((byte) => Array.from({ length: 8 }, () => new Uint8Array(4).fill(byte)));
+  const [some, others] = [0, 1].map((byte) =>
+    Array.from({ length: 8 }, () => ({ revision: 2, bytes: new Uint8Array(4).fill(byte) })),
+  );
   const first = joiner.joined(some ?? []);
-  expect(first.map(({ length }) => length)).toEqual([8, 8, 8, 8]);
+  expect(first.map(({ bytes }) => bytes.length)).toEqual([8, 8, 8, 8]);
   expect(joiner.joined(others ?? [])).not.toBe(first);
   expect(joiner.joined([...(some ?? [])])).toBe(first);
 });

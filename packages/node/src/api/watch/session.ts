@@ -1,17 +1,19 @@
 /** The watchers of one stream, and the messages to their client. */
 
 import { TIMER_MS_MAX } from "../../shell/clock.ts";
+import { Pace } from "../../store/index.ts";
 import { textOf } from "../convert.ts";
 import type { ApiMember } from "../member.ts";
 import { tooManyEvents, WATCH_ERRORS } from "../errors.ts";
 import { numberOf } from "../int64.ts";
 import { MESSAGE_BYTES_MAX } from "../long-message.ts";
 import type { WatchCreateRequest, WatchRequest, WatchResponse } from "../messages.ts";
+import { hasTime, nextSlice } from "../time-slices.ts";
 import type { Message, ServerStream } from "../transport/transport.ts";
+import type { Batch } from "./batch.ts";
 import type { WatchHub } from "./hub.ts";
 import { intervalOf } from "./intervals.ts";
-import { encodeWatchResponse, portionsOf, responsesOf } from "./responses.ts";
-import type { RevisionFields } from "./responses.ts";
+import { encodeWatchResponse } from "./responses.ts";
 import type { WatcherRoom } from "./room.ts";
 import { watchIdField, watchIdOf } from "./watch-id.ts";
 import type { WatchId } from "./watch-id.ts";
@@ -23,9 +25,6 @@ const NO_WATCHER = -1;
 
 /** As in etcd. */
 const PROGRESS_NOTIFY_MS = 10 * 60_000;
-
-/** Revisions are combined into one response up to this size. */
-const RESPONSE_BYTES_MAX = 1024 * 1024;
 
 /** Each watcher takes memory as long as its stream lives, and clients use one stream for all their watches. */
 const WATCHERS_MAX = 10_000;
@@ -43,7 +42,10 @@ export class WatchSession {
   readonly #watchers = new Map<WatchId, Watcher>();
   #nextId = 0;
   #isPaused = false;
-  #isProgressWanted = false;
+  /** The applied revision when the client last asked for progress. Null once that is answered. */
+  #askedAt: number | null = null;
+  /** Whether it is time for the regular reports of progress. */
+  #isNotifyDue = false;
   /** Resolves when there is room to send again. */
   #room: { readonly promise: Promise<void>; readonly resolve: () => void } | null = null;
   #progressTimer: NodeJS.Timeout | null = null;
@@ -73,46 +75,50 @@ export class WatchSession {
     this.#isPaused = false;
     this.#room?.resolve();
     this.#room = null;
-    this.reportWantedProgress();
+    this.reportProgress();
     this.#hub.wake(this);
   }
 
   closed(): void {
     if (this.#progressTimer !== null) clearInterval(this.#progressTimer);
-    for (const watcher of this.#watchers.values()) this.#remove(watcher);
-    this.#hub.forget(this);
     this.#room?.resolve();
+    void this.#leave();
+  }
+
+  /** One client can leave with hundreds of streams, each with thousands of watchers. */
+  async #leave(): Promise<void> {
+    // Nothing more is encoded for the watchers that are left.
+    this.#isPaused = true;
+    const pace = new Pace();
+    for (const watcher of this.#watchers.values()) {
+      this.#remove(watcher);
+      if (pace.onRead(0) !== null && !hasTime()) await nextSlice();
+    }
+    this.#hub.forget(this);
   }
 
   /**
-   * Sends events to a watcher, which then has everything up to `upTo`. Returns the first revision that was not sent because
-   * there was no more room, or null.
+   * Sends a watcher the events that it lacks, of a batch that was collected up to the revision `upTo`. Returns the first revision
+   * that was not sent, since the stream or the batch had no more room, or null.
    */
-  deliver(watcher: Watcher, revisions: readonly RevisionFields[], upTo: number): number | null {
-    const portions = portionsOf(revisions, RESPONSE_BYTES_MAX);
-    for (const [index, { first, last, fields, bytes }] of portions.entries()) {
-      if (this.#isPaused) return first;
-      if (!watcher.fragment && bytes > (this.#member.limits.maxWatchResponseBytes ?? MESSAGE_BYTES_MAX)) {
-        this.#cancelLong(watcher, last);
+  deliver(watcher: Watcher, batch: Batch, upTo: number): number | null {
+    const { limits } = this.#member;
+    const portions = batch.portionsFrom(watcher.next);
+    for (const portion of portions) {
+      if (this.#isPaused) return portion.first;
+      if (!watcher.fragment && portion.bytes > (limits.maxWatchResponseBytes ?? MESSAGE_BYTES_MAX)) {
+        this.#cancelLong(watcher, portion.last);
         return null;
       }
       // A client that restarts its watch continues after this revision, so it must not be ahead of the events sent.
-      const revision = index === portions.length - 1 ? upTo : last;
-      for (const response of this.#responses(watcher, revision, fields)) this.#sendBytes(response);
+      const header = this.#member.header(portion === portions.at(-1) && batch.rest === null ? upTo : portion.last);
+      const fragmentBytes = watcher.fragment ? limits.maxRequestBytes : null;
+      for (const response of this.#hub.responses.of(header, watcher.id, portion.fields, fragmentBytes)) {
+        this.#sendBytes(response);
+      }
       watcher.active = true;
     }
-    return null;
-  }
-
-  #responses({ id, fragment }: Watcher, revision: number, fields: readonly Uint8Array[]): readonly Message[] {
-    const { latest } = this.#hub;
-    const known = fragment ? null : latest.find(revision, id, fields);
-    if (known !== null) return [known];
-    const head = { header: this.#member.header(revision), watchId: watchIdField(id) };
-    const responses = responsesOf(head, fields, fragment ? this.#member.limits.maxRequestBytes : null);
-    const [only] = responses;
-    if (!fragment && only instanceof Uint8Array) latest.keep(revision, id, fields, only);
-    return responses;
+    return batch.rest === null || watcher.next > upTo ? null : Math.max(batch.rest, watcher.next);
   }
 
   /** Clients accept no response with all events of this revision. */
@@ -127,11 +133,20 @@ export class WatchSession {
     this.#send({ watchId: watchIdField(watcher.id), canceled: true, compactRevision });
   }
 
-  /** Answers a request for progress once all watchers are up to date. */
-  reportWantedProgress(): void {
-    if (!this.#isProgressWanted || this.#isPaused || !this.#isUpToDate()) return;
-    this.#isProgressWanted = false;
-    this.#hub.wantProgress(this, false);
+  /** Sends the reports of progress that are due, as far as that is possible now. The hub calls it again until none is left. */
+  reportProgress(): void {
+    if (!this.#hub.isDelivering) {
+      if (this.#isNotifyDue) this.#notifyProgress();
+      this.#answerProgress();
+    }
+    this.#hub.wantProgress(this, this.#isNotifyDue || this.#askedAt !== null);
+  }
+
+  /** Answers a request for progress once all watchers have what was applied before it. */
+  #answerProgress(): void {
+    if (this.#askedAt === null || this.#hub.revision < this.#askedAt) return;
+    if (this.#isPaused || !this.#isUpToDate()) return;
+    this.#askedAt = null;
     this.#send({ watchId: NO_WATCHER });
   }
 
@@ -161,11 +176,13 @@ export class WatchSession {
     const watcher: Watcher = {
       id: watchId === 0 ? this.#freeId() : watchId,
       session: this,
-      range,
-      interval,
-      ignorePuts: request.filters.includes(NO_PUT),
-      ignoreDeletes: request.filters.includes(NO_DELETE),
-      prevKv: request.prevKv,
+      interest: {
+        range,
+        interval,
+        ignorePuts: request.filters.includes(NO_PUT),
+        ignoreDeletes: request.filters.includes(NO_DELETE),
+        prevKv: request.prevKv,
+      },
       progressNotify: request.progressNotify,
       fragment: request.fragment,
       next: startRevision === 0 ? revision + 1 : startRevision,
@@ -192,28 +209,31 @@ export class WatchSession {
     if (watcher === undefined) return;
     this.#remove(watcher);
     this.#send({ watchId: watchIdField(id), canceled: true });
-    this.reportWantedProgress();
+    this.reportProgress();
   }
 
   #remove(watcher: Watcher): void {
-    if (this.#watchers.delete(watcher.id)) this.#memory.giveBack(watcher.range);
+    if (this.#watchers.delete(watcher.id)) this.#memory.giveBack(watcher.interest.range);
     this.#hub.delete(watcher);
   }
 
   #wantProgress(): void {
     this.#hub.refresh();
-    this.#isProgressWanted = true;
-    this.#hub.wantProgress(this, true);
-    this.reportWantedProgress();
+    this.#askedAt = this.#hub.appliedRevision;
+    this.reportProgress();
   }
 
   #startProgressTimer(): void {
     const ms = Math.min(this.#member.limits.progressNotifyMs ?? PROGRESS_NOTIFY_MS, TIMER_MS_MAX);
-    this.#progressTimer ??= setInterval(() => this.#notifyProgress(), ms).unref();
+    this.#progressTimer ??= setInterval(() => {
+      this.#isNotifyDue = true;
+      this.reportProgress();
+    }, ms).unref();
   }
 
   /** Reports progress to watchers that have received nothing for a while. */
   #notifyProgress(): void {
+    this.#isNotifyDue = false;
     for (const watcher of this.#watchers.values()) {
       if (!watcher.progressNotify || this.#isPaused) continue;
       if (!watcher.active && this.#hub.isUpToDate(watcher)) this.#send({ watchId: watchIdField(watcher.id) });

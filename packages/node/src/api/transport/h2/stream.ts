@@ -1,6 +1,7 @@
 /** One stream of a connection: a request and its response. RFC 9113, sections 5 and 8.1. */
 
 import { Queue } from "../../../queue.ts";
+import { hasShare, LONG_BYTES, onLongSent } from "../sending-share.ts";
 import { ConnectionError, ERROR, FLAG, FRAME_BYTES_MAX, HEAD_BYTES, TYPE } from "./framing.ts";
 import { WINDOW_BYTES_MAX, frameOf, numberFrame, writeHead } from "./framing.ts";
 import type { ErrorCode } from "./framing.ts";
@@ -31,6 +32,9 @@ export type StreamHost = {
 
 /** If so many bytes wait, the sender should pause. */
 export const QUEUE_BYTES_MAX: number = 256 * 1024;
+
+/** Longer data are not copied into their frame, since the connection copies all frames together anyway. */
+const COPIED_BYTES_MAX = 1024;
 
 export class Stream {
   readonly id: number;
@@ -140,13 +144,15 @@ export class Stream {
     this.#close();
   }
 
-  /** Sends as much waiting data as the windows allow. */
+  /** Sends as much waiting data as the windows and the [share of this turn](../sending-share.ts) allow. */
   pump(): void {
     if (this.#isClosed) return;
     while (!this.#queue.isEmpty) {
       if (this.#host.isFull || this.#host.sendWindow <= 0) return this.#host.wait(this);
       if (this.#sendWindow <= 0) return;
-      this.#sendPiece();
+      if (this.#queuedBytes <= LONG_BYTES) this.#sendPiece();
+      else if (hasShare(this)) onLongSent(this.#sendPiece());
+      else return;
     }
     if (this.#trailers !== null) {
       const [type, flags] = this.#trailers.length === 0 ? [TYPE.data, 0] : [TYPE.headers, FLAG.endHeaders];
@@ -158,19 +164,30 @@ export class Stream {
     this.listener?.drained();
   }
 
-  #sendPiece(): void {
+  /** Returns the size of the frame. */
+  #sendPiece(): number {
     const { first } = this.#queue;
-    if (first === undefined) return;
+    if (first === undefined) return 0;
     const room = Math.min(FRAME_BYTES_MAX, this.#sendWindow, this.#host.sendWindow);
     const piece = first.subarray(this.#sent, this.#sent + room);
-    this.#host.write(frameOf(TYPE.data, 0, this.id, piece));
+    this.#writeData(piece);
     this.#sendWindow -= piece.length;
     this.#host.sendWindow -= piece.length;
     this.#queuedBytes -= piece.length;
     this.#sent += piece.length;
-    if (this.#sent < first.length) return;
-    this.#sent = 0;
-    this.#queue.take();
+    if (this.#sent === first.length) {
+      this.#sent = 0;
+      this.#queue.take();
+    }
+    return HEAD_BYTES + piece.length;
+  }
+
+  #writeData(piece: Buffer): void {
+    if (piece.length <= COPIED_BYTES_MAX) return this.#host.write(frameOf(TYPE.data, 0, this.id, piece));
+    const head = Buffer.allocUnsafe(HEAD_BYTES);
+    writeHead(head, 0, piece.length, TYPE.data, 0, this.id);
+    this.#host.write(head);
+    this.#host.write(piece);
   }
 
   // --- the request

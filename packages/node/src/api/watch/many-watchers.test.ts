@@ -1,0 +1,173 @@
+/** So many watchers that a delivery takes several turns of the event loop, during which writes go on. */
+
+import { setImmediate as turn } from "node:timers/promises";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import * as keyValues from "../key-values.ts";
+import { SLICE_KEYS } from "../../store/slices.ts";
+import { put } from "../../store/testing/requests.ts";
+import { HubRig } from "../testing/hub-rig.ts";
+import type { Response, RigClient } from "../testing/hub-rig.ts";
+import { useSlowClock } from "../testing/slow-clock.ts";
+import { STORES_MAX } from "./hub.ts";
+
+const WATCHERS = 4 * SLICE_KEYS;
+
+let rig: HubRig;
+beforeEach(() => {
+  useSlowClock();
+  rig = new HubRig(60_000);
+  return () => rig.hub.close();
+});
+
+function crowd(optionsOf = (_at: number) => ({}), count = WATCHERS) {
+  const client = rig.client();
+  for (let at = 0; at < count; at++) client.watch("a", optionsOf(at));
+  client.messages.length = 0;
+  return client;
+}
+
+/** The most that a number has grown or shrunk in one turn, until it has this value. */
+async function mostInTurn(count: () => number, goal: number, begin: () => void): Promise<number> {
+  let [last, most] = [count(), 0];
+  begin();
+  for (;;) {
+    most = Math.max(most, Math.abs(count() - last));
+    last = count();
+    if (last === goal) return most;
+    await turn();
+  }
+}
+
+/** Returns the revision. */
+const write = (value = "v") => rig.backend.apply([put("a", value)])[0]?.revision ?? 0;
+const revisionsOf = ({ events }: Response) => events.map(({ kv }) => kv.modRevision);
+
+test.each([
+  ["one key", () => ({})],
+  ["different ranges", (at: number) => ({ rangeEnd: `b${at}` })],
+])("watchers of %s get an event over several turns", async (_, optionsOf) => {
+  const client = crowd(optionsOf);
+  expect(await mostInTurn(() => client.messages.length, WATCHERS, write)).toBeLessThanOrEqual(SLICE_KEYS);
+  expect(new Set(client.responses.map(({ watchId }) => watchId)).size).toBe(WATCHERS);
+});
+
+test("so do watchers that are behind", async () => {
+  write();
+  const client = crowd(() => ({ startRevision: 2 }));
+  const most = await mostInTurn(
+    () => client.messages.length,
+    WATCHERS,
+    () => undefined,
+  );
+  expect(most).toBeLessThanOrEqual(SLICE_KEYS);
+});
+
+test("watchers of a closed stream leave over several turns", async () => {
+  const { session } = crowd();
+  const most = await mostInTurn(
+    () => rig.hub.figures.watchers,
+    0,
+    () => session.closed(),
+  );
+  expect(most).toBeLessThanOrEqual(SLICE_KEYS);
+  await expect.poll(() => rig.hub.figures.streams).toBe(0);
+});
+
+test("the writes during a delivery are one response for each watcher, and are encoded once", async () => {
+  const client = crowd();
+  const encodings = vi.spyOn(keyValues, "encodeEvent");
+  onTestFinished(() => encodings.mockRestore());
+  for (let count = 0; count < 4; count++) write();
+  await rig.settled();
+  const { responses } = client;
+  expect(responses).toHaveLength(2 * WATCHERS);
+  expect(responses.filter(({ watchId }) => watchId === 7).map(revisionsOf)).toEqual([[2], [3, 4, 5]]);
+  expect(encodings).toHaveBeenCalledTimes(4);
+});
+
+test("all watchers get a large value from the same memory", async () => {
+  const client = crowd((at) => (at % 2 === 0 ? {} : { rangeEnd: `b${at}` }), 10);
+  write("v".repeat(100_000));
+  await rig.settled();
+  expect(client.messages).toHaveLength(10);
+  const long = client.messages.flat().filter(({ length }) => length > 100_000);
+  expect([long.length, new Set(long).size]).toEqual([10, 1]);
+});
+
+test("a delivery collects little for watchers that writes outrun, and has all for the others", async () => {
+  const [outrun, other] = [crowd(undefined, 1), rig.client()];
+  other.watch("b");
+  outrun.isSlow = true;
+  const encodings = vi.spyOn(keyValues, "encodeEvent");
+  onTestFinished(() => encodings.mockRestore());
+  rig.backend.apply([...Array.from({ length: 40 }, () => put("a", "v".repeat(300_000))), put("b", "last")]);
+  while (rig.hub.isDelivering) await turn();
+  expect(other.responses.map(revisionsOf)).toEqual([[], [42]]);
+  expect([encodings.mock.calls.length, rig.hub.figures.slow]).toEqual([4 + 1, 1]);
+  outrun.read();
+  await rig.settled();
+  expect(outrun.responses.flatMap(revisionsOf)).toEqual(Array.from({ length: 40 }, (_, at) => at + 2));
+});
+
+test("a delivery ends early for ranges that have over a million events together", async () => {
+  const client = crowd((at) => ({ rangeEnd: `b${at}` }));
+  client.isSlow = true;
+  rig.backend.apply(Array.from({ length: 510 }, () => put("a", "")));
+  while (rig.hub.isDelivering) await turn();
+  expect(client.responses).toMatchObject([{ header: { revision: 1 + 1_000_000 / WATCHERS } }]);
+  expect(rig.hub.figures.slow).toBe(WATCHERS);
+});
+
+test("compactions during a delivery cancel no watcher, and only a few stores wait", async () => {
+  const client = crowd();
+  for (let count = 0; count < 3 * STORES_MAX; count++) {
+    write();
+    rig.backend.apply([{ type: "compact", revision: write() }]);
+    expect(rig.hub.appliedRevision - rig.hub.revision).toBeLessThanOrEqual(2 * STORES_MAX);
+  }
+  await rig.settled();
+  const own = client.responses.filter(({ watchId }) => watchId === 7);
+  expect(own.flatMap(revisionsOf)).toEqual(Array.from({ length: 6 * STORES_MAX }, (_, at) => at + 2));
+});
+
+/** Writes in each turn, so that one delivery follows the other, until the client has so many messages. */
+async function writeUntil(client: RigClient, count: number): Promise<void> {
+  for (let turns = 0; client.messages.length < count; turns++) {
+    expect(turns).toBeLessThan(200);
+    write();
+    await turn();
+  }
+}
+
+test("a request for progress is answered while one delivery follows the other, with what was applied before it", async () => {
+  const [, client] = [crowd(), rig.client()];
+  client.watch("b");
+  write();
+  const revision = write();
+  client.ask({ progressRequest: {} });
+  await writeUntil(client, 2);
+  expect(client.responses[1]?.watchId).toBe(-1);
+  expect(client.responses[1]?.header.revision).toBeGreaterThanOrEqual(revision);
+});
+
+test("a regular report of progress waits for the end of a delivery", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [, client] = [crowd(), rig.client()];
+  client.watch("b", { progressNotify: true });
+  write();
+  vi.advanceTimersByTime(60_000);
+  expect(client.messages).toHaveLength(1);
+  await writeUntil(client, 2);
+  expect(client.responses[1]).toMatchObject({ watchId: 0, header: { revision: 2 }, events: [] });
+});
+
+test("responses of one revision have the term of the moment at which they are sent", async () => {
+  const client = crowd();
+  write();
+  while (client.messages.length === 0) await turn();
+  rig.backend.term = 3;
+  await rig.settled();
+  const terms = client.responses.map(({ header }) => header.raftTerm);
+  expect([terms[0], terms.at(-1)]).toEqual([2, 3]);
+});
