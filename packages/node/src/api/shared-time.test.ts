@@ -44,6 +44,7 @@ test.each([
   ["kv/txn", { compare: [{ ...all, target: "VERSION", version: 1 }] }],
   ["lease/timetolive", { ID: 7, keys: true }],
   ["maintenance/hash", {}],
+  ["maintenance/snapshot", {}],
   ["election/leader", { name: encoded("many") }],
 ])("%s %j waits before it begins, and between its parts", async (path, body) => {
   const { first, next } = await waitsOf(path, body);

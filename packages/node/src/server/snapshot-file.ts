@@ -11,7 +11,6 @@
  */
 
 import { createHash } from "node:crypto";
-import { setImmediate as turn } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import type { Plain } from "@quorate/core";
 import { encode } from "../codec.ts";
@@ -47,7 +46,7 @@ function lengthOf(chunk: Plain): number {
 }
 
 /**
- * `store` as a file in pieces, which are created when they are needed. The store's pages should be on the disk. `size` is the
+ * `store` as a file in pieces, which are created when they are needed: the caller has to pause between them. The store's pages should be on the disk. `size` is the
  * total number of bytes.
  */
 export function snapshotFile(
@@ -68,8 +67,6 @@ async function* pieces(bodies: readonly Plain[], padding: number): AsyncGenerato
     for (const piece of part) {
       hash.update(piece);
       yield piece;
-      // Encoding a large store must not delay the member's heartbeats.
-      await turn();
     }
   }
   yield hash.digest();

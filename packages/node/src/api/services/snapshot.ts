@@ -7,10 +7,11 @@ import { stream } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
 import { REQUEST_ERRORS } from "../errors.ts";
 import { OK, StatusError } from "../status.ts";
+import { firstSlice, hasTime, nextSlice } from "../time-slices.ts";
 
 const BLOB_BYTES_MAX = 32 * 1024;
 
-/** Reads the next piece when the client has received the last one. */
+/** Reads the next piece when the client has received the last one, in the time that all reads share. */
 export function snapshotMethod(member: ApiMember): NamedMethod {
   return stream<object, SnapshotResponse>(
     member,
@@ -29,6 +30,7 @@ export function snapshotMethod(member: ApiMember): NamedMethod {
         });
 
       const sendAll = async (): Promise<void> => {
+        await firstSlice();
         const { size, chunks } = await member.backend.snapshot();
         let remainingBytes = size;
         for await (const chunk of chunks) {
@@ -38,6 +40,7 @@ export function snapshotMethod(member: ApiMember): NamedMethod {
             if (!send({ header: member.header(), remainingBytes, blob })) await room();
             if (!isOpen) return;
           }
+          if (!hasTime()) await nextSlice();
         }
         server.finish(OK);
       };
