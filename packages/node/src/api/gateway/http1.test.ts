@@ -3,9 +3,11 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import type { Socket } from "node:net";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
+import { useSlowClock } from "../testing/slow-clock.ts";
+import { JsonValues } from "./json-values.ts";
 
 let served: Served;
 let client: Socket;
@@ -69,4 +71,36 @@ test("a stream that fails early does not hold up the next request", async () => 
 test("a path may come with the member's address", async () => {
   client.write(range.replace("/v3", `http://${served.address}/v3`));
   await expect.poll(statuses).toEqual(["200"]);
+});
+
+test("the bodies of all clients are read in slices, and each arrives whole", async () => {
+  client.destroy();
+  await served.close();
+  served = await serve();
+  const clients: Socket[] = [];
+  onTestFinished(() => clients.forEach((one) => one.destroy()));
+  // The member accepts one connection in each turn, so all have to be there before they send.
+  while (clients.length < 12) {
+    await reconnect();
+    clients.push(client);
+    client.write(range);
+    await once(client, "data");
+  }
+  const pieces = vi.spyOn(JsonValues.prototype, "push");
+  onTestFinished(() => pieces.mockRestore());
+  // Two pieces then fill a slice.
+  useSlowClock();
+  const value = btoa("v".repeat(150_000));
+  for (const [at, one] of clients.entries()) {
+    one.write(requestOf("/v3/kv/put", JSON.stringify({ key: btoa(`k${at}`), value })));
+  }
+  let most = 0;
+  while (served.calls.length < 2 * clients.length) {
+    await new Promise(setImmediate);
+    most = Math.max(most, pieces.mock.calls.length);
+    pieces.mockClear();
+  }
+  // This loop may see parts of two turns.
+  expect(most).toBeLessThanOrEqual(4);
+  expect(served.calls.slice(clients.length)).toEqual(clients.map(() => "KV/Put OK"));
 });

@@ -9,6 +9,7 @@ import { QUEUE_BYTES_MAX } from "../transport/h2/stream.ts";
 import type { StreamListener } from "../transport/h2/stream.ts";
 import { SILENCE_MS } from "../transport/keepalive.ts";
 import { hasShare, LONG_BYTES, onLongSent } from "../transport/sending-share.ts";
+import type { SlicedReading } from "../transport/sliced-reading.ts";
 import type { HeaderFields, WebRequest } from "../transport/web-request.ts";
 import { answer, errorAnswer } from "./answers.ts";
 
@@ -22,6 +23,7 @@ type OnRequest = (request: WebRequest, work: Work) => void;
 export class Http1Server implements Work {
   readonly #server: Server;
   readonly #openMax: number;
+  readonly #reading: SlicedReading;
   readonly #onRequest: OnRequest;
   readonly #connections = new Map<Socket, Http1Connection>();
   /** Requests without a complete response, and calls that run. */
@@ -29,8 +31,9 @@ export class Http1Server implements Work {
   #working = 0;
 
   /** All clients together may have `openMax` open requests. */
-  constructor(openMax: number, onRequest: OnRequest) {
+  constructor(openMax: number, reading: SlicedReading, onRequest: OnRequest) {
     this.#openMax = openMax;
+    this.#reading = reading;
     this.#onRequest = onRequest;
     this.#server = createServer((request, response) => this.#take(request, response));
     this.#server.timeout = HEADERS_MS;
@@ -64,10 +67,10 @@ export class Http1Server implements Work {
     const isFull = this.#open >= this.#openMax || this.#working >= this.#openMax;
     this.#open += 1;
     this.#connections.get(request.socket)?.take(response, () => {
-      if (!isFull) this.#onRequest(new Http1Request(request, response), this);
+      if (!isFull) this.#onRequest(new Http1Request(request, response, this.#reading), this);
     });
     // At once: Node stops reading from a client for which answers wait.
-    if (isFull) answer(new Http1Request(request, response), errorAnswer(MEMBER_FAULTS.tooManyRequests));
+    if (isFull) answer(new Http1Request(request, response, this.#reading), errorAnswer(MEMBER_FAULTS.tooManyRequests));
   }
 }
 
@@ -126,15 +129,20 @@ class Http1Request implements WebRequest {
   listener: StreamListener | null = null;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
+  #isPaused = false;
   #isClosed = false;
 
-  constructor(request: IncomingMessage, response: ServerResponse) {
+  constructor(request: IncomingMessage, response: ServerResponse, reading: SlicedReading) {
     this.verb = request.method ?? "";
     // A client that takes the member for a proxy names it here too: RFC 9112, section 3.2.2.
     this.path = (request.url ?? "").replace(/^https?:\/\/[^/?]*/i, "");
     this.#request = request;
     this.#response = response;
-    request.on("data", (piece: Buffer) => this.listener?.data(piece));
+    const onPiece = (piece: Buffer): null => {
+      this.listener?.data(piece);
+      return null;
+    };
+    reading.read(request, { onPiece, isFull: () => this.#isPaused });
     request.on("end", () => this.listener?.end());
     response.on("drain", () => this.pump());
     response.on("close", () => {
@@ -187,7 +195,7 @@ class Http1Request implements WebRequest {
   end(): void {
     this.#response.end();
     // The client's next request comes after the rest of this one.
-    this.#request.resume();
+    this.resume();
   }
 
   reset(): void {
@@ -195,10 +203,13 @@ class Http1Request implements WebRequest {
   }
 
   pause(): void {
-    if (!this.#response.writableEnded) this.#request.pause();
+    if (this.#response.writableEnded) return;
+    this.#isPaused = true;
+    this.#request.pause();
   }
 
   resume(): void {
+    this.#isPaused = false;
     this.#request.resume();
   }
 }

@@ -36,7 +36,15 @@ export class JsonValues {
   push(piece: Buffer): readonly string[] {
     const values: string[] = [];
     let begin = 0;
+    // The next of each. Most bytes are those of long strings, and a search for these two passes them many times as fast.
+    let [quote, backslash] = [-1, -1];
     for (let at = 0; at < piece.length; at++) {
+      if (this.#isInString && !this.#isEscaped) {
+        if (quote < at) quote = placeOf(piece, QUOTE, at);
+        if (backslash < at) backslash = placeOf(piece, BACKSLASH, at);
+        at = Math.min(quote, backslash);
+        if (at === piece.length) break;
+      }
       if (!this.#isEnd(piece[at] ?? 0)) continue;
       this.#add(piece.subarray(begin, at + 1));
       values.push(this.rest());
@@ -82,6 +90,12 @@ export class JsonValues {
     if (bytes > this.#maxBytes) throw new StatusError(tooLarge(bytes, this.#maxBytes));
     this.#partial.add(piece, Math.ceil(GROWTH * bytes));
   }
+}
+
+/** The next place of a byte, or the end. */
+function placeOf(piece: Buffer, byte: number, from: number): number {
+  const at = piece.indexOf(byte, from);
+  return at < 0 ? piece.length : at;
 }
 
 /** As gRPC's error. */

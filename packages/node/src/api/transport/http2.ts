@@ -21,7 +21,7 @@ import { GrpcExchange } from "./grpc-exchange.ts";
 import { Connection } from "./h2/connection.ts";
 import { ERROR } from "./h2/framing.ts";
 import type { Headers } from "./h2/hpack.ts";
-import { SlicedReading } from "./h2/sliced-reading.ts";
+import { SlicedReading } from "./sliced-reading.ts";
 import type { Stream } from "./h2/stream.ts";
 import { Http2Request } from "./http2-request.ts";
 import { supervise } from "./keepalive.ts";
@@ -221,7 +221,9 @@ class GrpcServer implements Transport {
     const { gateway: options, methods, maxMessageBytes, arrivalRoom, maxConcurrentStreams } = this.#options;
     if (options === undefined) throw new Error("There is no gateway.");
     const gateway = new Gateway(options, methods, maxMessageBytes, arrivalRoom, (call) => this.#begin(call));
-    const http1 = new Http1Server(maxConcurrentStreams, (request, work) => gateway.handle(request, work));
+    const http1 = new Http1Server(maxConcurrentStreams, this.#reading, (request, work) =>
+      gateway.handle(request, work),
+    );
     return { gateway, http1 };
   }
 }

@@ -21,7 +21,7 @@ import type { Headers } from "./hpack.ts";
 import { HpackError } from "./hpack-error.ts";
 import { Output } from "./output.ts";
 import { PingLimit } from "./pings.ts";
-import type { SlicedReading } from "./sliced-reading.ts";
+import type { SlicedReading } from "../sliced-reading.ts";
 import { Stream } from "./stream.ts";
 import type { StreamHost } from "./stream.ts";
 
