@@ -197,7 +197,7 @@ export const PLANTS: { readonly [name in PlantName]: Plant } = {
     load: ["registers", "lateWatchers"],
     faults: [],
     file: "api/watch/session.ts",
-    find: "if (this.#isPaused || !this.#isUpToDate()) return;",
+    find: " || !this.#isUpToDate()",
     replace: "",
   },
   forgottenLeases: {

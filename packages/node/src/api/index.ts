@@ -85,7 +85,7 @@ export async function openApiOver(open: OpenTransport, options: ApiOptions): Pro
   const { gateway: isEnabled = true, cors: origins = [] } = limits;
   const probes = { health: healthSourceOf(backend), apiVersion };
   const member = new ApiMember(backend, limits, onFault);
-  const hub = new WatchHub(backend, limits.maxRequestBytes);
+  const hub = new WatchHub(member);
   const leaderWatch = new LeaderWatch(backend, limits.electionMs);
   const stop = (): void => {
     leaderWatch.close();
@@ -120,6 +120,7 @@ export async function openApiOver(open: OpenTransport, options: ApiOptions): Pro
       watches: () => hub.figures,
       async close() {
         member.stop();
+        hub.finishDeliveries();
         await transport.close(GRACE_MS);
         stop();
       },

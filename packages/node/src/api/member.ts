@@ -10,6 +10,7 @@ import { REQUEST_ERRORS, STORE_ERRORS, fail } from "./errors.ts";
 import { hexIdToInt64 } from "./int64.ts";
 import type { Int64 } from "./int64.ts";
 import type { ResponseHeader } from "./messages.ts";
+import { SharedBytes } from "./shared-bytes.ts";
 import { WatcherRoom } from "./watch/room.ts";
 
 /** Long answers keep an old state of the store. They end after this time if the client does not read. */
@@ -60,6 +61,7 @@ export class ApiMember {
   readonly limits: ApiLimits;
   readonly answerRoom: AnswerRoom;
   readonly watcherRoom: WatcherRoom;
+  readonly sharedBytes: SharedBytes = new SharedBytes();
   /** A request is in the heap for as long as it waits, as for a leader or a lock. */
   readonly longRequests: PendingBytes;
   readonly #clusterId: Int64;

@@ -14,7 +14,7 @@ import { Lines } from "./lines.ts";
 function opened() {
   const backend = new TestBackend();
   const member = new ApiMember(backend, TEST_LIMITS, () => undefined);
-  const hub = new WatchHub(backend, TEST_LIMITS.maxRequestBytes);
+  const hub = new WatchHub(member);
   const lines = new Lines(member, hub);
   let close = (): void => undefined;
   const line = lines.of("job", { onClosed: (listener) => (close = listener) });

@@ -11,7 +11,6 @@ import { Queue } from "../../queue.ts";
 import { countNow, keyOf, keysInParts, lengthOfRead, revisionOf, whole } from "../../store/index.ts";
 import type { Slices, StoreState } from "../../store/index.ts";
 import type { Bytes, KeyRange, KeyValue, RangeOp } from "../../store/types.ts";
-import { encodeSome } from "../key-values.ts";
 import { carryOutRead } from "../long-reads.ts";
 import type { ApiMember } from "../member.ts";
 import { onChangeOf } from "../watch/changes.ts";
@@ -32,9 +31,6 @@ const KEPT_BYTES = 32 * 1024;
 
 /** If all keys are deleted, so many waiters are told in one turn. */
 const TOLD_MAX = 250;
-
-/** The number of the field `kv` in a `LeaderResponse`. */
-const LEADER_KV = 2;
 
 /** A read of all keys of a range, the oldest first. */
 export const BY_AGE: Omit<RangeOp, keyof KeyRange> = {
@@ -62,7 +58,6 @@ export class Line {
   #search: Promise<void> | null = null;
   /** Null unless `#follow` runs. Ends its wait for a change. */
   #wake: (() => void) | null = null;
-  #encoded: { readonly kv: KeyValue; readonly field: Uint8Array } | null = null;
 
   constructor(member: ApiMember, hub: WatchHub, name: Bytes) {
     this.#member = member;
@@ -109,14 +104,6 @@ export class Line {
   onChange(contender: KeyValue | null, revision: number, onChange: () => void): () => void {
     const keys = contender === null ? this.keys : { key: contender.key, rangeEnd: "" };
     return onChangeOf(this.#member, this.#hub, keys, revision, onChange);
-  }
-
-  /** A contender as the field of a `LeaderResponse`. All calls that are told of the same version share these bytes. */
-  fieldOf(kv: KeyValue): Uint8Array {
-    if (this.#encoded?.kv.modRevision !== kv.modRevision || this.#encoded.kv.key !== kv.key) {
-      this.#encoded = { kv, field: encodeSome([kv], LEADER_KV) };
-    }
-    return this.#encoded.field;
   }
 
   #firstKept(store: StoreState): KeyValue | null {

@@ -127,6 +127,7 @@ class Http1Request implements WebRequest {
   readonly verb: string;
   readonly path: string;
   listener: StreamListener | null = null;
+  longBytes = 0;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   #isPaused = false;
@@ -178,7 +179,7 @@ class Http1Request implements WebRequest {
   send(piece: Buffer): boolean {
     if (!this.#isClosed) this.#response.write(piece);
     if (this.queuedBytes <= LONG_BYTES) return true;
-    onLongSent(piece.length);
+    onLongSent(this, piece.length);
     return this.#hasRoom();
   }
 

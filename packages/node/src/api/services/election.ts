@@ -1,6 +1,7 @@
 /** The service Election of etcd's package v3electionpb. */
 
 import { bufferOf } from "../../server/backend.ts";
+import type { KeyValue } from "../../store/types.ts";
 import { encoder } from "../codec.ts";
 import { changeIfThere, Contenders, isAlive, leaseOrNew, LOST_PLACE, putOf } from "../contenders/contenders.ts";
 import type { Place } from "../contenders/line.ts";
@@ -9,9 +10,10 @@ import { Observer } from "../contenders/observer.ts";
 import { grantableLeaseIdOf, textOf } from "../convert.ts";
 import { fail } from "../errors.ts";
 import { leaseIdToInt64, numberOf } from "../int64.ts";
+import { encodeSome } from "../key-values.ts";
 import type { ApiMember } from "../member.ts";
 import type { CampaignRequest, CampaignResponse, HeaderResponse, LeaderKey, LeaderRequest } from "../messages.ts";
-import type { LeaderResponse, ProclaimRequest, ResignRequest, ResponseHeader } from "../messages.ts";
+import type { LeaderResponse, ProclaimRequest, ResignRequest } from "../messages.ts";
 import { demandVoter, Encoded, stream, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
 import { CODE } from "../status.ts";
@@ -63,9 +65,8 @@ export function electionMethods(member: ApiMember, lines: Lines): readonly Named
 
     voterUnary<LeaderRequest, LeaderResponse>(member, { ...service, method: "Leader" }, async ({ name }, _, client) => {
       await member.backend.linearize();
-      const line = lines.of(textOf(name), client);
-      const leader = (await new Contenders(member, line).first()) ?? fail(NO_LEADER);
-      const response = leaderResponse(member.header(), line.fieldOf(leader));
+      const leader = (await new Contenders(member, lines.of(textOf(name), client)).first()) ?? fail(NO_LEADER);
+      const response = leaderResponse(member, leader);
       // A thousand calls can wait for the same moment, and a long response may have to become JSON.
       if (bytesOfAnswer(response) > LONG_BYTES) await firstSlice();
       return new Encoded(response);
@@ -85,8 +86,12 @@ export function electionMethods(member: ApiMember, lines: Lines): readonly Named
 
 const encodeHeader = encoder<HeaderResponse>(`${service.package}.LeaderResponse`);
 
-function leaderResponse(header: ResponseHeader, leaderField: Uint8Array): Message {
-  return messageOf([encodeHeader({ header }), leaderField]);
+/** The number of the field `kv` in a `LeaderResponse`. */
+const KV = 2;
+
+function leaderResponse(member: ApiMember, leader: KeyValue, revision?: number): Message {
+  const field = member.sharedBytes.of("leader", leader, null, () => encodeSome([leader], KV));
+  return messageOf([encodeHeader({ header: member.header(revision) }), field]);
 }
 
 function placeOf({ key, rev }: LeaderKey): Place {
@@ -112,11 +117,10 @@ function observe(member: ApiMember, lines: Lines): NamedMethod {
           if (!isOpen) return;
           // A further request replaces the last one.
           stop();
-          const line = lines.of(textOf(name), { onClosed: (listener) => (leaveLine = listener) });
           observer = new Observer({
-            line,
+            line: lines.of(textOf(name), { onClosed: (listener) => (leaveLine = listener) }),
             store: () => member.backend.store(),
-            send: (leader, revision) => server.send(leaderResponse(member.header(revision), line.fieldOf(leader))),
+            send: (leader, revision) => server.send(leaderResponse(member, leader, revision)),
             onFailure,
           });
           await firstSlice();

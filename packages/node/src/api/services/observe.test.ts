@@ -3,7 +3,7 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { del, put } from "../../store/testing/requests.ts";
 import type { ClientCommand, PutOp } from "../../store/types.ts";
-import { Line } from "../contenders/line.ts";
+import { SharedBytes } from "../shared-bytes.ts";
 import { call, campaign, encoded, header, name, openCalls, served } from "../testing/contending.ts";
 import { useContenders, waiters, waiting, watching } from "../testing/contending.ts";
 import { lines, open } from "../testing/web.ts";
@@ -141,14 +141,17 @@ describe("many clients of one election", () => {
   const CLIENTS = 6;
   const value = "v".repeat(100_000);
 
-  /** Returns a function that counts the encodings of the leader, and the slices that calls have waited for. */
+  /** Returns a function that counts the encodings of large leaders, and the slices that calls have waited for. */
   function counting(): () => readonly number[] {
-    const [fields, slices] = [vi.spyOn(Line.prototype, "fieldOf"), vi.spyOn(timeSlices, "firstSlice")];
+    const [fields, slices] = [vi.spyOn(SharedBytes.prototype, "of"), vi.spyOn(timeSlices, "firstSlice")];
     onTestFinished(() => {
       fields.mockRestore();
       slices.mockRestore();
     });
-    return () => [new Set(fields.mock.results.map((result) => result.value)).size, slices.mock.calls.length];
+    const leaders = () => fields.mock.results.filter((_, at) => fields.mock.calls[at]?.[0] === "leader");
+    const memory = () =>
+      leaders().flatMap((result) => (result.value.length > value.length ? [result.value.buffer] : []));
+    return () => [new Set(memory()).size, slices.mock.calls.length];
   }
 
   test("observe a new value in the time that reads share, from the same memory", async () => {
@@ -171,13 +174,9 @@ describe("many clients of one election", () => {
 
   test("ask for a large leader in the same way, and for a small one at once", async () => {
     await campaign(10, "one");
-    // It keeps the line, as calls at the same time do.
-    const [request, answered] = open(served.address, "/v3/election/observe");
-    request.end(JSON.stringify({ name }));
-    const response = await answered;
     const counts = counting();
     expect(await call("election/leader", { name })).toMatchObject({ kv: { value: encoded("one"), lease: "10" } });
-    expect(counts()).toEqual([1, 0]);
+    expect(counts()).toEqual([0, 0]);
     served.backend.apply([put("job/a", value, { lease: "10" })]);
     for (let count = 0; count < CLIENTS; count++) {
       expect(await call("election/leader", { name })).toMatchObject({
@@ -185,7 +184,6 @@ describe("many clients of one election", () => {
         kv: { value: encoded(value) },
       });
     }
-    expect(counts()).toEqual([2, 1 + CLIENTS]);
-    response.destroy();
+    expect(counts()).toEqual([1, CLIENTS]);
   });
 });

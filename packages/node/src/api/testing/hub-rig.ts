@@ -62,13 +62,14 @@ export class RigClient {
 
 export class HubRig {
   readonly backend: TestBackend = new TestBackend();
-  readonly hub: WatchHub = new WatchHub(this.backend, TEST_LIMITS.maxRequestBytes);
+  readonly hub: WatchHub;
   readonly #member: ApiMember;
 
   constructor(progressNotifyMs: number = 2 ** 31) {
     this.#member = new ApiMember(this.backend, { ...TEST_LIMITS, progressNotifyMs }, (_, error) => {
       throw error;
     });
+    this.hub = new WatchHub(this.#member);
   }
 
   client(): RigClient {

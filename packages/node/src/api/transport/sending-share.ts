@@ -1,39 +1,62 @@
 /**
  * Limits the long data that all connections send in one turn of the event loop. A socket takes megabytes at once, so a thousand
  * clients that get one large value would otherwise keep heartbeats and votes waiting. Short messages don't wait for this.
+ *
+ * The first bytes of each call have a share of their own, so that an answer of medium size does not wait behind all long ones.
  */
 
-/** Sending so much takes a few milliseconds. */
-export const TURN_BYTES: number = 2 * 1024 * 1024;
+/** The size of each share. Sending so much takes a few milliseconds. */
+export const TURN_BYTES: number = 1024 * 1024;
 
 /** Data count as long if more than this wait for one call's client. */
 export const LONG_BYTES: number = 16 * 1024;
 
-type Sender = { pump(): void };
+/** So many of a call's long data are its first bytes. */
+export const FIRST_BYTES: number = 128 * 1024;
+
+/** A call. Only `onLongSent` changes `longBytes`, which begins at 0. */
+type Sender = { longBytes: number; pump(): void };
+
+class Share {
+  readonly #waiting = new Set<Sender>();
+  #sentBytes = 0;
+  #turn: NodeJS.Immediate | null = null;
+
+  onSent(bytes: number): void {
+    this.#sentBytes += bytes;
+    this.#turn ??= setImmediate(() => this.#nextTurn());
+  }
+
+  hasRoom(sender: Sender): boolean {
+    if (this.#sentBytes < TURN_BYTES) return true;
+    this.#waiting.add(sender);
+    return false;
+  }
+
+  #nextTurn(): void {
+    this.#turn = null;
+    this.#sentBytes = 0;
+    for (const sender of this.#waiting) {
+      if (this.#sentBytes >= TURN_BYTES) return;
+      this.#waiting.delete(sender);
+      sender.pump();
+    }
+  }
+}
 
 // A process has one event loop, so all its members share these.
-const waiting = new Set<Sender>();
-let sentBytes = 0;
-let turn: NodeJS.Immediate | null = null;
+const [forFirst, forRest] = [new Share(), new Share()];
 
-export function onLongSent(bytes: number): void {
-  sentBytes += bytes;
-  turn ??= setImmediate(nextTurn);
+function shareOf({ longBytes }: Sender): Share {
+  return longBytes < FIRST_BYTES ? forFirst : forRest;
+}
+
+export function onLongSent(sender: Sender, bytes: number): void {
+  shareOf(sender).onSent(bytes);
+  sender.longBytes += bytes;
 }
 
 /** Whether long data can be sent in this turn. If not, `pump` is called in a later one, after that of those that have waited longer. */
 export function hasShare(sender: Sender): boolean {
-  if (sentBytes < TURN_BYTES) return true;
-  waiting.add(sender);
-  return false;
-}
-
-function nextTurn(): void {
-  turn = null;
-  sentBytes = 0;
-  for (const sender of waiting) {
-    if (sentBytes >= TURN_BYTES) return;
-    waiting.delete(sender);
-    sender.pump();
-  }
+  return shareOf(sender).hasRoom(sender);
 }

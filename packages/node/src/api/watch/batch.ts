@@ -6,6 +6,9 @@ export type Piece = { readonly revision: number; readonly bytes: Uint8Array };
 /** Revisions are combined into one response up to this size. */
 export const RESPONSE_BYTES_MAX: number = 1024 * 1024;
 
+/** Up to this size, copying an event costs less than sending it as a piece of its own. Joined events are longer. */
+const SHORT_BYTES = 512;
+
 export class Batch {
   bytes = 0;
   /** The revision of its last event. */
@@ -67,12 +70,22 @@ export class Portion {
     this.#pieceBytes = pieceBytes;
   }
 
-  /** Its events in few parts. Those of a longer response are not copied, so that they are in memory once for all groups. */
+  /** Its events in few parts. Only short ones are copied for that: the others are in memory once for all groups. */
   get fields(): readonly Uint8Array[] {
-    if (this.#fields !== null) return this.#fields;
-    const fields = this.#pieces.map(({ bytes }) => bytes);
-    return (this.#fields = this.bytes > RESPONSE_BYTES_MAX ? fields : listsOf(fields, this.#pieceBytes).map(whole));
+    return (this.#fields ??= withShortOnesJoined(this.#pieces, this.#pieceBytes));
   }
+}
+
+function withShortOnesJoined(pieces: readonly Piece[], pieceBytes: number): readonly Uint8Array[] {
+  const runs: Uint8Array[][] = [];
+  let isAfterShort = false;
+  for (const { bytes } of pieces) {
+    const isShort = bytes.length <= SHORT_BYTES;
+    if (isShort && isAfterShort) runs.at(-1)?.push(bytes);
+    else runs.push([bytes]);
+    isAfterShort = isShort;
+  }
+  return runs.flatMap((run) => listsOf(run, pieceBytes).map(whole));
 }
 
 /** Divides between revisions, so that a list fits into a response unless a single revision is too long. */

@@ -13,8 +13,11 @@
 import type { Backend } from "../../server/backend.ts";
 import { compactedOf, eventsSince, Pace, revisionOf } from "../../store/index.ts";
 import type { Bytes, Slices, StoreState } from "../../store/index.ts";
+import type { ApiMember } from "../member.ts";
 import type { Batch } from "./batch.ts";
 import { Dispatch } from "./dispatch.ts";
+import type { Encoding } from "./dispatch.ts";
+import { EarlierStores, STORES_MAX } from "./earlier-stores.ts";
 import { EventResponses } from "./responses.ts";
 import type { WatchSession } from "./session.ts";
 import { SlicedWork } from "./sliced-work.ts";
@@ -28,16 +31,13 @@ const SLICE_BYTES_MAX = 1024 * 1024;
 /** Joined events have about this size. */
 const PIECE_BYTES = 64 * 1024;
 
-/** The store from before a compaction waits until its events are delivered, and takes memory. With more of them, nothing pauses. */
-export const STORES_MAX = 8;
-
 /** The number of streams, and of watchers in all of them; `slow` are those that are not up to date. */
 export type WatchFigures = { readonly streams: number; readonly watchers: number; readonly slow: number };
 
 export class WatchHub {
   readonly responses: EventResponses = new EventResponses();
   readonly #backend: Backend;
-  readonly #pieceBytes: number;
+  readonly #encoding: Encoding;
   readonly #synced = new WatcherIndex();
   readonly #sessions = new Set<WatchSession>();
   /** Sessions with watchers that are behind and room to send; the first has waited longest. */
@@ -49,14 +49,15 @@ export class WatchHub {
   #store: StoreState;
   /** Later ones. */
   readonly #applied: StoreState[] = [];
+  readonly #earlier = new EarlierStores();
   #isDelivering = false;
   readonly #deliveries = new SlicedWork(() => this.#nextDelivery());
   readonly #catchingUp = new SlicedWork(() => this.#nextInLine());
 
-  /** @param fragmentBytes the size of the responses to watchers that ask for fragments */
-  constructor(backend: Backend, fragmentBytes: number) {
+  constructor({ backend, limits, sharedBytes }: ApiMember) {
     this.#backend = backend;
-    this.#pieceBytes = Math.min(PIECE_BYTES, fragmentBytes);
+    // Fragments have the size of a request at most.
+    this.#encoding = { shared: sharedBytes, pieceBytes: Math.min(PIECE_BYTES, limits.maxRequestBytes) };
     this.#store = backend.store();
     this.#stop = backend.onApplied((store) => this.#onApplied(store));
   }
@@ -64,6 +65,11 @@ export class WatchHub {
   /** The revision up to which the up-to-date watchers have received all events, or are receiving them. */
   get revision(): number {
     return revisionOf(this.#store);
+  }
+
+  /** The last compacted revision, up to `revision`. */
+  get compacted(): number {
+    return compactedOf(this.#store);
   }
 
   get appliedRevision(): number {
@@ -75,8 +81,14 @@ export class WatchHub {
     return this.#isDelivering;
   }
 
+  /** Delivers what is applied to the up-to-date watchers, without a pause. */
+  finishDeliveries(): void {
+    this.#deliveries.finish();
+  }
+
   close(): void {
     this.#stop();
+    this.#earlier.clear();
     this.#deliveries.stop();
     this.#catchingUp.stop();
   }
@@ -87,6 +99,7 @@ export class WatchHub {
   }
 
   add(watcher: Watcher): void {
+    if (watcher.next < this.compacted) return watcher.session.cancelCompacted(watcher);
     if (watcher.next > this.revision) return this.#synced.add(watcher);
     watcher.session.behind.add(watcher);
     this.wake(watcher.session);
@@ -133,16 +146,18 @@ export class WatchHub {
 
   #onApplied(store: StoreState): void {
     if (store === (this.#applied.at(-1) ?? this.#store)) return;
-    if (this.#isUnwatched()) {
-      this.#store = store;
-      return;
-    }
+    if (this.#isUnwatched()) return this.#moveTo(store);
     // A later store has the events of an earlier one as well, unless there was a compaction in between.
     const last = this.#applied.at(-1);
     if (last !== undefined && compactedOf(last) === compactedOf(store)) this.#applied.pop();
     this.#applied.push(store);
-    if (this.#applied.length > STORES_MAX) this.#deliveries.finish();
+    if (this.#applied.length > STORES_MAX) this.finishDeliveries();
     else this.#deliveries.runNow();
+  }
+
+  #moveTo(store: StoreState): void {
+    if (compactedOf(store) !== this.compacted) this.#earlier.onCompacted(this.#store, store, this.figures.slow > 0);
+    this.#store = store;
   }
 
   /** Whether there is nothing to deliver, and no delivery to finish. */
@@ -163,12 +178,12 @@ export class WatchHub {
   *#deliver(store: StoreState): Slices<void> {
     const from = this.revision + 1;
     // Watchers that are added from now on begin with a later revision, or catch up.
-    this.#store = store;
+    this.#moveTo(store);
     this.#isDelivering = true;
     // Events are missing only if the member has taken over another's state. Before a compaction is applied, listeners receive
     // the store from before.
     if (compactedOf(store) > from) yield* cancelCompacted(this.#synced, compactedOf(store));
-    const dispatch = new Dispatch(this.#synced, this.#pieceBytes);
+    const dispatch = new Dispatch(this.#synced, this.#encoding);
     // A single command may change many keys without watchers.
     const isWanted = (key: Bytes): boolean => this.#synced.hasAt(key);
     const parts = this.#synced.size === 0 ? [] : eventsSince(store, from, isWanted, this.#synced.wantsPrevKvs);
@@ -177,8 +192,9 @@ export class WatchHub {
       yield;
     }
     const pace = new Pace();
-    for (const [{ watchers }, batch] of dispatch.batches) {
-      for (const watcher of watchers) {
+    for (const [group, batch] of dispatch.batches) {
+      dispatch.batches.delete(group);
+      for (const watcher of group.watchers) {
         const rest = watcher.session.deliver(watcher, batch, revisionOf(store));
         if (rest !== null) this.#fallBehind(watcher, rest);
         if (pace.onRead(batch.bytes) !== null) yield;
@@ -210,13 +226,14 @@ export class WatchHub {
   *#catchUp(session: WatchSession): Slices<void> {
     const { behind } = session;
     // Those that are added from now on have to wait for the next time.
-    const [store, watchers] = [this.#store, [...behind]];
+    const watchers = [...behind];
+    const readable = this.#earlier.firstRevision(this.#store);
     const firsts = new Map<Group, number>();
     for (const [watcher, group] of watchers) {
-      if (watcher.next < compactedOf(store)) session.cancelCompacted(watcher, compactedOf(store));
+      if (watcher.next < readable) session.cancelCompacted(watcher);
       else firsts.set(group, Math.min(watcher.next, firsts.get(group) ?? Infinity));
     }
-    const { batches, last } = yield* this.#history(store, behind, firsts);
+    const { batches, last } = yield* this.#history(behind, firsts);
     const pace = new Pace();
     for (const [watcher, group] of watchers) {
       if (!behind.has(watcher)) continue;
@@ -237,14 +254,14 @@ export class WatchHub {
 
   /** The events for these groups, each from its first revision on, up to the revision `last`. */
   *#history(
-    store: StoreState,
     index: WatcherIndex,
     firsts: ReadonlyMap<Group, number>,
   ): Slices<{ readonly batches: ReadonlyMap<Group, Batch>; readonly last: number }> {
-    let last = revisionOf(store);
-    let from = last + 1;
+    let from = this.revision + 1;
     for (const first of firsts.values()) from = Math.min(from, first);
-    const dispatch = new Dispatch(index, this.#pieceBytes, (group) => firsts.get(group) ?? Infinity);
+    const store = this.#earlier.storeFor(from, this.#store);
+    let last = revisionOf(store);
+    const dispatch = new Dispatch(index, this.#encoding, (group) => firsts.get(group) ?? Infinity);
     let changes = 0;
     const isWanted = (key: Bytes): boolean => {
       changes += 1;
@@ -266,7 +283,7 @@ export class WatchHub {
 function* cancelCompacted(index: WatcherIndex, compacted: number): Slices<void> {
   const pace = new Pace();
   for (const [watcher] of index) {
-    if (watcher.next < compacted) watcher.session.cancelCompacted(watcher, compacted);
+    if (watcher.next < compacted) watcher.session.cancelCompacted(watcher);
     if (pace.onRead(0) !== null) yield;
   }
 }

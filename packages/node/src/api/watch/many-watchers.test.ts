@@ -2,13 +2,15 @@
 
 import { setImmediate as turn } from "node:timers/promises";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { KEPT_MS } from "../held-revision.ts";
 import * as keyValues from "../key-values.ts";
 import { SLICE_KEYS } from "../../store/slices.ts";
 import { put } from "../../store/testing/requests.ts";
 import { HubRig } from "../testing/hub-rig.ts";
 import type { Response, RigClient } from "../testing/hub-rig.ts";
 import { useSlowClock } from "../testing/slow-clock.ts";
-import { STORES_MAX } from "./hub.ts";
+import { Batch } from "./batch.ts";
+import { STORES_MAX } from "./earlier-stores.ts";
 
 const WATCHERS = 4 * SLICE_KEYS;
 
@@ -85,13 +87,64 @@ test("the writes during a delivery are one response for each watcher, and are en
   expect(encodings).toHaveBeenCalledTimes(4);
 });
 
-test("all watchers get a large value from the same memory", async () => {
-  const client = crowd((at) => (at % 2 === 0 ? {} : { rangeEnd: `b${at}` }), 10);
-  write("v".repeat(100_000));
+test.each([10_000, 100_000])(
+  "all watchers get values of %i bytes from the same memory, also late ones",
+  async (bytes) => {
+    const optionsOf = (at: number) => (at % 2 === 0 ? {} : { rangeEnd: `b${at}` });
+    const early = crowd(optionsOf, 6);
+    rig.backend.apply([put("a", "v".repeat(bytes)), put("a", "w".repeat(bytes))]);
+    await rig.settled();
+    const late = crowd((at) => ({ ...optionsOf(at), startRevision: 2 }), 4);
+    await rig.settled();
+    const long = [...early.messages, ...late.messages].flat().filter(({ length }) => length > bytes);
+    expect([long.length, new Set(long.map(({ buffer }) => buffer)).size]).toEqual([20, 2]);
+  },
+);
+
+test("a large value goes to one watcher in a slice", async () => {
+  const client = crowd(undefined, 5);
+  const most = await mostInTurn(
+    () => client.messages.length,
+    5,
+    () => write("v".repeat(300_000)),
+  );
+  expect(most).toBe(1);
+});
+
+test("events for very many ranges are collected over several turns", async () => {
+  crowd((at) => ({ rangeEnd: `b${at}` }));
+  const added = vi.spyOn(Batch.prototype, "add");
+  onTestFinished(() => added.mockRestore());
+  expect(await mostInTurn(() => added.mock.calls.length, WATCHERS, write)).toBeLessThanOrEqual(SLICE_KEYS);
+});
+
+test("a watcher that is behind at a compaction has some seconds to catch up, and a new one has none", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [quick, slow] = [crowd(undefined, 1), crowd(undefined, 1)];
+  quick.isSlow = slow.isSlow = true;
+  for (let count = 0; count < 3; count++) {
+    write();
+    rig.backend.apply([{ type: "compact", revision: write() }]);
+    while (rig.hub.isDelivering || rig.hub.compacted < rig.hub.appliedRevision) await turn();
+  }
+  const late = rig.client();
+  late.watch("a", { startRevision: 6 });
+  quick.read();
+  while (rig.hub.figures.slow > 1) await turn();
+  vi.advanceTimersByTime(KEPT_MS);
+  slow.read();
   await rig.settled();
-  expect(client.messages).toHaveLength(10);
-  const long = client.messages.flat().filter(({ length }) => length > 100_000);
-  expect([long.length, new Set(long).size]).toEqual([10, 1]);
+  expect(quick.responses.flatMap(revisionsOf)).toEqual([2, 3, 4, 5, 6, 7]);
+  for (const { responses } of [slow, late])
+    expect(responses).toMatchObject([{}, { canceled: true, compactRevision: 7 }]);
+});
+
+test("a member that stops delivers the rest at once", () => {
+  const client = crowd();
+  write();
+  rig.hub.finishDeliveries();
+  expect(client.messages).toHaveLength(WATCHERS);
 });
 
 test("a delivery collects little for watchers that writes outrun, and has all for the others", async () => {
@@ -148,6 +201,20 @@ test("a request for progress is answered while one delivery follows the other, w
   await writeUntil(client, 2);
   expect(client.responses[1]?.watchId).toBe(-1);
   expect(client.responses[1]?.header.revision).toBeGreaterThanOrEqual(revision);
+});
+
+test("so are requests that come more often than deliveries end, and the last one too", async () => {
+  const [, client] = [crowd(), rig.client()];
+  client.watch("b");
+  let revision = 0;
+  for (let turns = 0; client.messages.length < 3; turns++) {
+    expect(turns).toBeLessThan(200);
+    revision = write();
+    client.ask({ progressRequest: {} });
+    await turn();
+  }
+  await rig.settled();
+  await expect.poll(() => client.responses.at(-1)?.header.revision).toBe(revision);
 });
 
 test("a regular report of progress waits for the end of a delivery", async () => {

@@ -102,7 +102,9 @@ function check({ rig, watches, asked }: Client, events: readonly StoreEvent[], h
     const { revision } = response.header;
     const state = states[response.watchId];
     if (state === undefined) {
-      expect(revision).toBeGreaterThanOrEqual(asked.findLast(({ messages }) => messages <= at)?.revision ?? Infinity);
+      expect(revision).toBeGreaterThanOrEqual(asked[0]?.revision ?? Infinity);
+      // An answer counts for all earlier requests whose revision it has.
+      while (asked[0] !== undefined && asked[0].messages <= at && asked[0].revision <= revision) asked.shift();
       expectAllUpTo(revision);
     } else if (response.created || response.canceled) {
       state.isOpen = response.created;

@@ -42,8 +42,8 @@ export class WatchSession {
   readonly #watchers = new Map<WatchId, Watcher>();
   #nextId = 0;
   #isPaused = false;
-  /** The applied revision when the client last asked for progress. Null once that is answered. */
-  #askedAt: number | null = null;
+  /** The applied revisions at the first and at the last request for progress that is not answered. */
+  #asked: { readonly first: number; readonly last: number } | null = null;
   /** Whether it is time for the regular reports of progress. */
   #isNotifyDue = false;
   /** Resolves when there is room to send again. */
@@ -128,9 +128,9 @@ export class WatchSession {
     this.#send({ header, watchId: watchIdField(watcher.id), canceled: true, cancelReason: tooManyEvents(revision) });
   }
 
-  cancelCompacted(watcher: Watcher, compactRevision: number): void {
+  cancelCompacted(watcher: Watcher): void {
     this.#remove(watcher);
-    this.#send({ watchId: watchIdField(watcher.id), canceled: true, compactRevision });
+    this.#send({ watchId: watchIdField(watcher.id), canceled: true, compactRevision: this.#hub.compacted });
   }
 
   /** Sends the reports of progress that are due, as far as that is possible now. The hub calls it again until none is left. */
@@ -139,14 +139,18 @@ export class WatchSession {
       if (this.#isNotifyDue) this.#notifyProgress();
       this.#answerProgress();
     }
-    this.#hub.wantProgress(this, this.#isNotifyDue || this.#askedAt !== null);
+    this.#hub.wantProgress(this, this.#isNotifyDue || this.#asked !== null);
   }
 
-  /** Answers a request for progress once all watchers have what was applied before it. */
+  /**
+   * Answers a request for progress once all watchers have what was applied before it. That needs no room: the client's further requests
+   * are not read while there is none.
+   */
   #answerProgress(): void {
-    if (this.#askedAt === null || this.#hub.revision < this.#askedAt) return;
-    if (this.#isPaused || !this.#isUpToDate()) return;
-    this.#askedAt = null;
+    const { revision } = this.#hub;
+    if (this.#asked === null || revision < this.#asked.first || !this.#isUpToDate()) return;
+    const { last } = this.#asked;
+    this.#asked = revision < last ? { first: last, last } : null;
     this.#send({ watchId: NO_WATCHER });
   }
 
@@ -219,7 +223,8 @@ export class WatchSession {
 
   #wantProgress(): void {
     this.#hub.refresh();
-    this.#askedAt = this.#hub.appliedRevision;
+    const last = this.#hub.appliedRevision;
+    this.#asked = { first: this.#asked?.first ?? last, last };
     this.reportProgress();
   }
 

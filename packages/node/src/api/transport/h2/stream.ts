@@ -39,6 +39,7 @@ const COPIED_BYTES_MAX = 1024;
 export class Stream {
   readonly id: number;
   listener: StreamListener | null = null;
+  longBytes = 0;
   readonly #host: StreamHost;
   #sendWindow: number;
   /** The data to send, the oldest first, and how much of the first piece has been sent. */
@@ -151,7 +152,7 @@ export class Stream {
       if (this.#host.isFull || this.#host.sendWindow <= 0) return this.#host.wait(this);
       if (this.#sendWindow <= 0) return;
       if (this.#queuedBytes <= LONG_BYTES) this.#sendPiece();
-      else if (hasShare(this)) onLongSent(this.#sendPiece());
+      else if (hasShare(this)) onLongSent(this, this.#sendPiece());
       else return;
     }
     if (this.#trailers !== null) {
