@@ -20,11 +20,10 @@ type Sender = { longBytes: number; pump(): void };
 class Share {
   readonly #waiting = new Set<Sender>();
   #sentBytes = 0;
-  #turn: NodeJS.Immediate | null = null;
 
   onSent(bytes: number): void {
+    if (this.#sentBytes === 0) setImmediate(() => this.#nextTurn());
     this.#sentBytes += bytes;
-    this.#turn ??= setImmediate(() => this.#nextTurn());
   }
 
   hasRoom(sender: Sender): boolean {
@@ -34,7 +33,6 @@ class Share {
   }
 
   #nextTurn(): void {
-    this.#turn = null;
     this.#sentBytes = 0;
     for (const sender of this.#waiting) {
       if (this.#sentBytes >= TURN_BYTES) return;
