@@ -1,4 +1,5 @@
 import { spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { fileURLToPath } from "node:url";
@@ -29,9 +30,11 @@ test("another process gets other ports, even if nothing listens on these", async
 });
 
 test("a port in use is skipped", async () => {
+  // The next port then begins a row. At the end of one, the ports after it would be another process's.
+  await freePorts(63);
   const [before = 0] = await freePorts(1);
   const taken = createServer();
-  await new Promise<void>((resolve) => taken.listen(before + 2, "127.0.0.1", resolve));
+  await once(taken.listen(before + 2, "127.0.0.1"), "listening");
   const ports = await freePorts(3);
   expect(ports).not.toContain(before + 2);
   expect(ports.map((port) => port - (ports[0] ?? 0))).toEqual([0, 1, 2]);
