@@ -158,6 +158,11 @@ export class DividedSet {
     this.#found.fill(0);
   }
 
+  /** The run of a state of this level, by its number. */
+  runOf(state: number): number {
+    return firstFrom(state + 1, this.#ends.length, (run) => this.#ends[run] as number);
+  }
+
   #compareRun({ fingerprints, known }: Offer, from: number, to: number): void {
     const batch = this.#batch;
     const parts = this.#compared.length;

@@ -7,7 +7,7 @@ import type { Model } from "../model/model.ts";
 import { systemOf } from "../subject.ts";
 import { claimByClaim, naiveFindings } from "../testing/agreement.ts";
 import { assertMoreUntilEnough, assertUntilEnough } from "../testing/enough.ts";
-import { exploreInTurns, sum } from "../testing/in-turns.ts";
+import { CUT, exploreInTurns, firstFinder, sum } from "../testing/in-turns.ts";
 import type { Schedule } from "../testing/in-turns.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
@@ -25,37 +25,39 @@ const schedules: fc.Arbitrary<Schedule> = fc.record({
 function assertSame(subject: Cluster | Model, depthMax: number, schedule: Schedule): boolean {
   const naive = naiveFindings(subject, { depthMax });
   const searches = exploreInTurns(subject, schedule, { depthMax });
-  const broken = searches.flatMap(({ ending }) => (ending?.type === "violated" ? [ending] : []));
-  const found = {
-    violated: broken.length > 0,
-    violatedAt: broken[0]?.path.length ?? null,
-    ...(broken.length > 0
-      ? {}
-      : {
-          distinct: sum(searches, ({ distinct }) => distinct),
-          generated: sum(searches, ({ generated }) => generated),
-          depth: Math.max(...searches.map(({ depth }) => depth)),
-          taken: sum(searches, ({ actionCounts }) => actionCounts.reduce((total, { taken }) => total + taken, 0)),
-          reached: [...new Set(searches.flatMap(({ reached }) => [...reached.keys()]))].sort(),
-        }),
-  };
-  const expected = {
-    violated: naive.violated !== null,
-    violatedAt: naive.violatedAt,
-    ...(naive.violated !== null
-      ? {}
-      : {
-          distinct: naive.distinct,
-          generated: naive.generated,
-          depth: naive.depth,
-          taken: Object.values(naive.actions).reduce((total, taken) => total + taken, 0),
-          reached: [...naive.reached].sort(),
-        }),
-  };
-  if (JSON.stringify(found) !== JSON.stringify(expected)) {
-    throw new Error(`divided, ${JSON.stringify(found)}; the naive explorer found ${JSON.stringify(expected)}`);
+  const finder = firstFinder(searches);
+  const broken = finder?.ending?.type === "violated" ? finder.ending : null;
+  expect(broken !== null).toBe(naive.violated !== null);
+  if (broken === null) {
+    expect({
+      distinct: sum(searches, ({ distinct }) => distinct),
+      generated: sum(searches, ({ generated }) => generated),
+      depth: Math.max(...searches.map(({ depth }) => depth)),
+      taken: sum(searches, ({ actionCounts }) => actionCounts.reduce((total, { taken }) => total + taken, 0)),
+      reached: [...new Set(searches.flatMap(({ reached }) => [...reached.keys()]))].sort(),
+    }).toEqual({
+      distinct: naive.distinct,
+      generated: naive.generated,
+      depth: naive.depth,
+      taken: Object.values(naive.actions).reduce((total, taken) => total + taken, 0),
+      reached: [...naive.reached].sort(),
+    });
+  } else {
+    // Several properties may break in one level. The trace is the shortest for the one that is found.
+    const alone = broken.name === naive.violated ? naive : naiveFindings(only(subject, broken.name), { depthMax });
+    expect([finder?.depth, broken.name, broken.path.length]).toEqual([naive.depth, alone.violated, alone.violatedAt]);
   }
   return searches.length > 1;
+}
+
+/** The subject with only one of its claims. */
+function only(subject: Cluster | Model, name: string): Cluster | Model {
+  const claims = ["always", "step", "quiescent", "refines"].map((kind) => [
+    kind,
+    Object.fromEntries(Object.entries(Reflect.get(subject.options, kind) ?? {}).filter(([other]) => other === name)),
+  ]);
+  const deadlock = name === "deadlock" ? "forbidden" : "allowed";
+  return { ...subject, options: { ...subject.options, ...Object.fromEntries(claims), deadlock } };
 }
 
 /** The last depth with few enough states. */
@@ -100,4 +102,19 @@ test("several searches of random models", async () => {
     if (assertSame(subject(), depthMax, schedule)) divided++;
   });
   await assertUntilEnough(property, 80, (samples) => expect(divided).toBeGreaterThan(15 * samples));
+});
+
+test("several searches of random models report the violation and the trace of one search", async () => {
+  let broken = 0;
+  const property = fc.property(randomModel, schedules, ({ subject }, { next, ...schedule }) => {
+    const limits = { depthMax: Math.max(1, depthOf(subject())) };
+    const one = new Explorer(systemOf(subject()), limits);
+    while (!one.done) one.advance(100);
+    if (one.ending?.type !== "violated") return;
+    const uncut = next.map((choice) => (choice % CUT === 0 ? choice + 1 : choice));
+    const searches = exploreInTurns(subject(), { ...schedule, levelsAlone: 1, next: uncut }, limits);
+    expect(firstFinder(searches)?.ending).toEqual(one.ending);
+    if (searches.length > 1) broken++;
+  });
+  await assertUntilEnough(property, 200, (samples) => expect(broken).toBeGreaterThan(5 * samples));
 });

@@ -1,5 +1,5 @@
 /**
- * The search. It is breadth first, so that every counterexample is as short as possible; iterative, in slices, so that the
+ * The search. It is breadth first, so that a counterexample is the shortest for its property; iterative, in slices, so that the
  * caller can show progress and stop it; and deterministic, so that every run finds the same counts.
  */
 
@@ -149,6 +149,11 @@ export class Explorer implements Sink {
   /** A hash of the waiting states and their order. */
   get queueHash(): number {
     return this.#frontier.hash();
+  }
+
+  /** The run of the state that was expanded last, see `DividedSet`; 0 until the search is divided. */
+  get run(): number {
+    return this.#visited instanceof DividedSet ? this.#visited.runOf(this.#parent) : 0;
   }
 
   get queued(): number {

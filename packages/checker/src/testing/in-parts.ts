@@ -4,7 +4,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import type { Model } from "../model/model.ts";
 import { run } from "../run.ts";
 import type { RunLimits, RunResult } from "../run.ts";
-import { Coordinator } from "../workers/coordinator.ts";
+import { Coordinator, NOT_CALLED } from "../workers/coordinator.ts";
 
 /**
  * @param subject or a function that gives that of each search
@@ -16,19 +16,19 @@ export async function runInParts(
   divideAt: number,
   limits: RunLimits = {},
 ): Promise<RunResult> {
-  let isCalled = false;
+  let calledAfter = NOT_CALLED;
   const coordinator = new Coordinator(
     parts,
     limits,
-    () => (isCalled = true),
-    () => (isCalled = false),
+    (run) => (calledAfter = run),
+    () => (calledAfter = NOT_CALLED),
   );
   const searches = Array.from({ length: parts }, async (_, part) => {
     const share = {
       part,
       parts,
       divideAt,
-      isCalled: () => isCalled,
+      isCalled: (run = 0) => run > calledAfter,
       meet: coordinator.meet.bind(coordinator, part),
     };
     const own = typeof subject === "function" ? subject(part) : subject;

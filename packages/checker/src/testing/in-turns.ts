@@ -16,7 +16,7 @@ export interface Schedule {
   readonly next: readonly number[];
 }
 
-/** Expands one state in each turn, until all are done or one has a result to report. */
+/** Expands one state in each turn, until all are done or past the run of a finding. */
 export function exploreInTurns(
   subject: Cluster | Model,
   { parts, levelsAlone, next }: Schedule,
@@ -46,15 +46,15 @@ export function exploreInTurns(
   let distinct = 0;
   for (let turn = 0; ; turn++) {
     const open = searches.filter((search) => !search.done);
-    const able = open.filter(({ isPaused }) => !isPaused);
+    const finder = firstFinder(searches);
+    const able = open.filter(({ isPaused, run }) => !isPaused && (finder === undefined || run <= finder.run));
     const choice = next[turn % next.length] as number;
-    const isOver = open.length === 0 || searches.some(({ ending }) => ending !== null && ending.type !== "limit");
-    if (able.length > 0 && !isOver && choice % CUT !== 0) {
+    if (able.length > 0 && (finder !== undefined || choice % CUT !== 0)) {
       able[choice % able.length]?.advance(1);
       continue;
     }
     exchange();
-    if (isOver) return searches;
+    if (open.length === 0 || finder !== undefined) return searches;
     if (able.length > 0) {
       for (const search of searches) search.cutLevel();
       able[choice % able.length]?.advance(1);
@@ -67,6 +67,12 @@ export function exploreInTurns(
       else search.resume(Number.POSITIVE_INFINITY);
     }
   }
+}
+
+/** The search whose violation or fault is reported, if any. */
+export function firstFinder(searches: readonly Explorer[]): Explorer | undefined {
+  const finders = searches.filter(({ ending }) => ending !== null && ending.type !== "limit");
+  return finders.sort((a, b) => a.run - b.run)[0];
 }
 
 export function sum(searches: readonly Explorer[], count: (search: Explorer) => number): number {

@@ -59,6 +59,18 @@ test("the searches end when a whole level has nothing new, even if it was compar
   expect(await exchange(coordinator, 12, [true, true])).toEqual({ type: "end" });
 });
 
+test("a search that is past the run of a violation does not stop one that is still before it", async () => {
+  const calls: number[] = [];
+  const coordinator = new Coordinator(3, {}, (afterRun) => calls.push(afterRun), nothing);
+  const found = { type: "found", offer, isAtLevelEnd: false, limit: null } as const;
+  void coordinator.meet(2, { ...found, findingRun: 50 });
+  void coordinator.meet(0, found);
+  expect(calls).toEqual([50]);
+  coordinator.stop("interrupted");
+  await coordinator.meet(1, { ...found, findingRun: 40 });
+  expect(calls).toEqual([50, -1, -1]);
+});
+
 test("each search may find its share of the states that a limit leaves", async () => {
   const coordinator = new Coordinator(2, { statesMax: 100 }, nothing, nothing);
   expect(await exchange(coordinator, 40, [true, true])).toMatchObject({ type: "go", room: 30 });

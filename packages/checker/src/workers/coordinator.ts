@@ -1,12 +1,18 @@
 /**
  * Coordinates several searches. All expand a level before any begins the next, and compare what they have found in between, so
- * every state is found at the same depth as by one search. Counts are equal, and counterexamples are as short.
+ * every state is found at the same depth as by one search, and counts are equal. Of several violations in a level, the one in the
+ * first run is reported, whichever search was faster.
  */
 
 import type { Limits, LimitName } from "../engine/limits.ts";
 import type { RunResult } from "../run.ts";
 import { mergeResults } from "./merge.ts";
 import type { Order, Report } from "./share.ts";
+
+/** In place of a run: all searches are past it. */
+const AT_ONCE = -1;
+/** In place of a run: no search gets past it. */
+export const NOT_CALLED: number = 2 ** 31 - 1;
 
 /** A search that waits. */
 interface Waiting {
@@ -19,7 +25,7 @@ export class Coordinator {
   isDivided = false;
   readonly #parts: number;
   readonly #statesMax: number;
-  readonly #call: () => void;
+  readonly #call: (afterRun: number) => void;
   readonly #endCall: () => void;
   readonly #waiting = new Map<number, Waiting>();
   readonly #results = new Map<number, RunResult>();
@@ -27,9 +33,12 @@ export class Coordinator {
   #distinct = 0;
   #isWholeLevel = true;
   #limit: LimitName | null = null;
+  #calledAfter = NOT_CALLED;
+  /** The search with the first violation or fault so far, and its run. */
+  #finder: { readonly part: number; readonly run: number } | null = null;
 
-  /** @param call makes all searches wait at once, until `endCall` */
-  constructor(parts: number, limits: Limits, call: () => void, endCall: () => void) {
+  /** @param call makes all searches wait as soon as they are past a run, until `endCall` */
+  constructor(parts: number, limits: Limits, call: (afterRun: number) => void, endCall: () => void) {
     this.#parts = parts;
     this.#statesMax = limits.statesMax ?? Number.POSITIVE_INFINITY;
     this.#call = call;
@@ -41,9 +50,10 @@ export class Coordinator {
     return new Promise((tell) => {
       this.#waiting.set(part, { report, tell });
       if (report.type === "found") {
-        if (report.limit !== null) this.stop(report.limit);
+        if (report.findingRun !== undefined) this.#endAfter(part, report.findingRun);
+        else if (report.limit !== null) this.stop(report.limit);
         // It has reached its limit of states, or was itself called to wait.
-        else if (!report.isAtLevelEnd) this.#call();
+        else if (!report.isAtLevelEnd && this.#finder === null) this.#callAfter(AT_ONCE);
       }
       this.#consider();
     });
@@ -61,19 +71,34 @@ export class Coordinator {
   /** Ends all searches at once. */
   stop(limit: LimitName): void {
     this.#limit ??= limit;
-    this.#call();
+    this.#callAfter(AT_ONCE);
   }
 
   /** The combined result, once all searches have ended. */
   result(): RunResult {
-    const results = [...this.#results].sort(([a], [b]) => a - b).map(([, result]) => result);
+    // Of several findings, that of the first result counts.
+    const place = (part: number): number => (part === this.#finder?.part ? -1 : part);
+    const results = [...this.#results].sort(([a], [b]) => place(a) - place(b)).map(([, result]) => result);
     if (this.isDivided) return mergeResults(results);
     return results.find(({ limit }) => limit === null) ?? (results[0] as RunResult);
+  }
+
+  /** Ends all searches once they have done the runs before a finding, in which they may still make an earlier one. */
+  #endAfter(part: number, run: number): void {
+    if (this.#finder === null || run < this.#finder.run) this.#finder = { part, run };
+    this.#limit ??= "interrupted";
+    this.#callAfter(run);
+  }
+
+  #callAfter(run: number): void {
+    this.#calledAfter = Math.min(this.#calledAfter, run);
+    this.#call(this.#calledAfter);
   }
 
   /** Once all searches wait or have ended, decides how they continue. */
   #consider(): void {
     if (this.#waiting.size === 0 || this.#waiting.size + this.#results.size < this.#parts) return;
+    this.#calledAfter = NOT_CALLED;
     this.#endCall();
     const waiting = [...this.#waiting].sort(([a], [b]) => a - b).map(([, search]) => search);
     this.#waiting.clear();

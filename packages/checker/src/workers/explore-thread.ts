@@ -25,7 +25,7 @@ const share: Share = {
   part,
   parts,
   divideAt: parts * STATES_A_PART,
-  isCalled: () => Atomics.load(call, 0) === 1,
+  isCalled: (run = 0) => run > Atomics.load(call, 0),
   meet: async (report) => {
     const answer = once(port, "message") as Promise<[Order]>;
     post({ type: "report", report });

@@ -8,7 +8,7 @@ import { EXIT, UserError } from "../exit.ts";
 import { engineSource } from "./fresh-engine.ts";
 import { blameUncaught } from "../uncaught.ts";
 import { errorOf, moduleAt, startThread } from "./thread.ts";
-import { Coordinator } from "./coordinator.ts";
+import { Coordinator, NOT_CALLED } from "./coordinator.ts";
 import type { Task, TaskMessage } from "./task.ts";
 
 /**
@@ -30,12 +30,12 @@ export async function runTogether(
   onProgress: (progress: Progress) => void,
   signal: AbortSignal,
 ): Promise<RunResult> {
-  const call = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const call = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT)).fill(NOT_CALLED);
   const coordinator = new Coordinator(
     workers,
     work.limits,
-    () => Atomics.store(call, 0, 1),
-    () => Atomics.store(call, 0, 0),
+    (afterRun) => Atomics.store(call, 0, afterRun),
+    () => Atomics.store(call, 0, NOT_CALLED),
   );
   const stop = (): void => coordinator.stop("interrupted");
   signal.addEventListener("abort", stop);

@@ -20,8 +20,10 @@ export type Report =
       readonly offer: Offer;
       /** Whether it has expanded a whole level. If not, it was called to wait, or has reached its limit of states. */
       readonly isAtLevelEnd: boolean;
-      /** Why it has ended before the others; `interrupted` if it has something to report. */
+      /** The limit that has ended it before the others. */
       readonly limit: LimitName | null;
+      /** If a violation or a fault of the spec has ended it: in which run, see `DividedSet`. */
+      readonly findingRun?: number;
     }
   | {
       /** It has compared its part of what was offered, unless memory ran out, and now knows so many states there. */
@@ -62,8 +64,8 @@ export interface Share {
    * order: that is faster than to start with one search and send its states to the others.
    */
   readonly divideAt: number;
-  /** Whether all searches are called to wait at once. */
-  isCalled(): boolean;
+  /** Whether a search that has come to this run is called to wait. */
+  isCalled(run?: number): boolean;
   /** Waits for the others. */
   meet(report: Report): Promise<Order>;
 }
@@ -92,7 +94,7 @@ export class SharedSearch {
   }
 
   get hasToWait(): boolean {
-    return this.#explorer.isPaused || this.#share.isCalled();
+    return this.#explorer.isPaused || this.#share.isCalled(this.#explorer.run);
   }
 
   /** Whether it has to meet the others before the next level. */
@@ -125,12 +127,13 @@ export class SharedSearch {
   }
 
   async #exchange(states: DividedSet): Promise<void> {
-    const { done, ending, isAtLevelEnd } = this.#explorer;
+    const { done, ending, isAtLevelEnd, run } = this.#explorer;
     const order = await this.#share.meet({
       type: "found",
       offer: this.#explorer.offer(states),
       isAtLevelEnd: done || isAtLevelEnd,
-      limit: ending === null ? null : ending.type === "limit" ? ending.limit : "interrupted",
+      limit: ending?.type === "limit" ? ending.limit : null,
+      ...(ending === null || ending.type === "limit" ? {} : { findingRun: run }),
     });
     await this.#goOn(states, order.type === "compare" && !hasRoomFor(() => states.compare(order.offers)));
   }

@@ -12,7 +12,7 @@ export interface Task {
   readonly limits: RunLimits;
   readonly part: number;
   readonly parts: number;
-  /** One word that all threads share: 1 while they are called to wait. */
+  /** One word that all threads share: the run after which they are called to wait. */
   readonly call: Int32Array;
 }
 
