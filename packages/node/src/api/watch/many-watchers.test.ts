@@ -217,6 +217,27 @@ test("so are requests that come more often than deliveries end, and the last one
   await expect.poll(() => client.responses.at(-1)?.header.revision).toBe(revision);
 });
 
+test("requests for progress that wait for a delivery are answered over several turns", async () => {
+  const clients = Array.from({ length: 5 }, () => crowd(undefined, 1));
+  write();
+  for (const client of clients) client.ask({ progressRequest: {} });
+  const answered = () => clients.filter(({ responses }) => responses.at(-1)?.watchId === -1).length;
+  expect(answered()).toBe(0);
+  expect(await mostInTurn(answered, clients.length, () => undefined)).toBe(1);
+});
+
+test("a stream that closes while it catches up gets no report of progress", async () => {
+  // The catching up pauses after it has sent so large a value.
+  write("v".repeat(300_000));
+  const [leaving, next] = [crowd(() => ({ startRevision: 2 }), 1), crowd(() => ({ startRevision: 2 }), 1)];
+  leaving.ask({ progressRequest: {} });
+  while (leaving.messages.length === 0) await turn();
+  leaving.session.closed();
+  // Streams catch up one after the other.
+  while (next.messages.length === 0) await turn();
+  expect(leaving.responses.map(revisionsOf)).toEqual([[2]]);
+});
+
 test("a regular report of progress waits for the end of a delivery", async () => {
   vi.useFakeTimers({ toFake: ["setInterval"] });
   onTestFinished(() => void vi.useRealTimers());
