@@ -3,6 +3,7 @@
 import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { TLSSocket } from "node:tls";
 import { MEMBER_FAULTS } from "../errors.ts";
 import type { Work } from "../transport/exchange.ts";
 import { QUEUE_BYTES_MAX } from "../transport/h2/stream.ts";
@@ -49,6 +50,9 @@ export class Http1Server implements Work {
     socket.setNoDelay(true);
     socket.setKeepAlive(true, PROBE_MS);
     this.#server.emit("connection", socket);
+    // Node pauses its parser while answers wait, but TLS still passes on the records that it has read, and that breaks the
+    // connection. With a listener for data, Node reads through the socket's buffer, where these records can wait.
+    if (socket instanceof TLSSocket) socket.on("data", () => undefined);
     socket.resume();
     return connection;
   }

@@ -3,7 +3,8 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { request } from "node:https";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { connect as connectTls } from "node:tls";
+import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
 import { makeCa, makePair, tlsOf } from "../../security/fixture.ts";
 import type { Pair } from "../../security/fixture.ts";
 import { openHttp2 } from "../transport/http2.ts";
@@ -64,4 +65,21 @@ test("clients with a certificate are answered over HTTP/1.1 and HTTP/2, others a
   expect(await overHttp2(client, '{"ID":"a"}')).toMatch(/^400 .*ID has to be an integer/);
   expect(await overHttp1({})).toBe("refused");
   expect(turnedAway).toEqual(["a certificate is required, but there is none"]);
+});
+
+test("requests that arrive while many answers wait don't break the connection", async () => {
+  const client = await makePair({ name: "client", ca });
+  const socket = connectTls({ host: "127.0.0.1", port: transport.addresses[0]?.port, ca: ca.cert, ...client });
+  onTestFinished(() => void socket.destroy());
+  let received = "";
+  socket.on("data", (piece) => (received += String(piece))).on("error", () => undefined);
+  const requestWith = (fields: string): string =>
+    `POST ${path} HTTP/1.1\r\nHost: member\r\n${fields}Content-Length: 8\r\n\r\n{"ID":1}`;
+  // The first request loads the gateway.
+  socket.write(requestWith(""));
+  await once(socket, "data");
+  // These fill several records of TLS. Most are refused at once, and the refusals wait behind the first answer.
+  socket.write(requestWith("").repeat(600) + requestWith("Connection: close\r\n"));
+  await new Promise((resolve) => socket.on("close", resolve));
+  expect(received.match(/HTTP\/1\.1 (?:200|429)/g)).toHaveLength(602);
 });
