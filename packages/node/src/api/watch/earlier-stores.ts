@@ -28,9 +28,12 @@ export class EarlierStores {
     return compactedOf(this.#stores[0] ?? latest);
   }
 
-  /** The newest store that has the events from a revision on. */
+  /** The newest store that has the events from a revision on, if possible with their previous values. */
   storeFor(revision: number, latest: StoreState): StoreState {
-    return [...this.#stores, latest].findLast((store) => compactedOf(store) <= revision) ?? latest;
+    const stores = [...this.#stores, latest];
+    // The events of the compacted revision itself have lost their previous values.
+    const complete = stores.findLast((store) => compactedOf(store) < revision && revision <= revisionOf(store));
+    return complete ?? stores.findLast((store) => compactedOf(store) <= revision) ?? latest;
   }
 
   clear(): void {

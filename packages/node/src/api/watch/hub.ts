@@ -76,6 +76,11 @@ export class WatchHub {
     return revisionOf(this.#applied.at(-1) ?? this.#store);
   }
 
+  /** The last compacted revision, also if its compaction waits behind a delivery. */
+  get appliedCompacted(): number {
+    return compactedOf(this.#applied.at(-1) ?? this.#store);
+  }
+
   /** Whether some up-to-date watchers may still lack events up to `revision`. */
   get isDelivering(): boolean {
     return this.#isDelivering;
@@ -99,7 +104,7 @@ export class WatchHub {
   }
 
   add(watcher: Watcher): void {
-    if (watcher.next < this.compacted) return watcher.session.cancelCompacted(watcher);
+    if (watcher.next < this.appliedCompacted) return watcher.session.cancelCompacted(watcher);
     if (watcher.next > this.revision) return this.#synced.add(watcher);
     watcher.session.behind.add(watcher);
     this.wake(watcher.session);

@@ -140,6 +140,29 @@ test("a watcher that is behind at a compaction has some seconds to catch up, and
     expect(responses).toMatchObject([{}, { canceled: true, compactRevision: 7 }]);
 });
 
+test("a watcher that is behind at a compaction gets the previous value at the compacted revision", async () => {
+  const client = crowd(() => ({ prevKv: true }), 1);
+  client.isSlow = true;
+  write("first");
+  const revision = write("second");
+  rig.backend.apply([{ type: "compact", revision }]);
+  while (rig.hub.isDelivering || rig.hub.compacted < revision) await turn();
+  client.read();
+  await rig.settled();
+  expect(client.responses[1]?.events).toMatchObject([{ prevKv: { value: Buffer.from("first") } }]);
+});
+
+test("a new watcher can't begin before a compaction that waits behind a delivery", () => {
+  crowd();
+  write();
+  const revision = write();
+  rig.backend.apply([{ type: "compact", revision }]);
+  const late = rig.client();
+  late.watch("a", { startRevision: revision - 1 });
+  expect(rig.hub.compacted).toBeLessThan(revision);
+  expect(late.responses).toMatchObject([{ created: true }, { canceled: true, compactRevision: revision }]);
+});
+
 test("a member that stops delivers the rest at once", () => {
   const client = crowd();
   write();

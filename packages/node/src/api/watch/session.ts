@@ -130,7 +130,7 @@ export class WatchSession {
 
   cancelCompacted(watcher: Watcher): void {
     this.#remove(watcher);
-    this.#send({ watchId: watchIdField(watcher.id), canceled: true, compactRevision: this.#hub.compacted });
+    this.#send({ watchId: watchIdField(watcher.id), canceled: true, compactRevision: this.#hub.appliedCompacted });
   }
 
   /** Sends the reports of progress that are due, as far as that is possible now. The hub calls it again until none is left. */
