@@ -282,3 +282,13 @@ test("responses of one revision have the term of the moment at which they are se
   const terms = client.responses.map(({ header }) => header.raftTerm);
   expect([terms[0], terms.at(-1)]).toEqual([2, 3]);
 });
+
+test("a request for progress does not go through all watchers of its stream", () => {
+  const client = crowd((at) => (at === WATCHERS - 1 ? { startRevision: rig.hub.revision + 2, watchId: -7 } : {}));
+  const looks = vi.spyOn(rig.hub, "isUpToDate");
+  client.ask({ progressRequest: {} });
+  expect(client.responses).toEqual([]);
+  client.ask({ cancelRequest: { watchId: -7 } });
+  expect(client.responses).toMatchObject([{ canceled: true }, { watchId: -1 }]);
+  expect(looks).toHaveBeenCalledTimes(1);
+});

@@ -40,6 +40,8 @@ export class WatchSession {
   readonly #stream: ServerStream;
   readonly #memory: WatcherRoom;
   readonly #watchers = new Map<WatchId, Watcher>();
+  /** The watchers that began at a later revision than the next, until that is seen to have come. */
+  readonly #early = new Set<Watcher>();
   #nextId = 0;
   #isPaused = false;
   /** The applied revisions at the first and at the last request for progress that is not answered. */
@@ -156,7 +158,10 @@ export class WatchSession {
 
   #isUpToDate(): boolean {
     if (this.behind.size > 0) return false;
-    for (const watcher of this.#watchers.values()) if (!this.#hub.isUpToDate(watcher)) return false;
+    for (const watcher of this.#early) {
+      if (!this.#hub.isUpToDate(watcher)) return false;
+      this.#early.delete(watcher);
+    }
     return true;
   }
 
@@ -193,6 +198,7 @@ export class WatchSession {
       active: false,
     };
     this.#watchers.set(watcher.id, watcher);
+    if (watcher.next > this.#hub.revision + 1) this.#early.add(watcher);
     this.#send({ header: this.#member.header(revision), watchId: watchIdField(watcher.id), created: true });
     this.#hub.add(watcher);
     if (watcher.progressNotify) this.#startProgressTimer();
@@ -218,6 +224,7 @@ export class WatchSession {
 
   #remove(watcher: Watcher): void {
     if (this.#watchers.delete(watcher.id)) this.#memory.giveBack(watcher.interest.range);
+    this.#early.delete(watcher);
     this.#hub.delete(watcher);
   }
 
