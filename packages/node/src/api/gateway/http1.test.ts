@@ -1,8 +1,10 @@
 /** Connections of HTTP/1.1 that are used again, or by clients that do not wait for answers. */
 
 import { once } from "node:events";
+import { IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import type { Socket } from "node:net";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
@@ -73,19 +75,81 @@ test("a path may come with the member's address", async () => {
   await expect.poll(statuses).toEqual(["200"]);
 });
 
-test("the bodies of all clients are read in slices, and each arrives whole", async () => {
+test("a connection is closed after an answer if the client asks for that, and after a request that is not HTTP", async () => {
+  client.write(range.replace("Host:", "Connection: close\r\nHost:"));
+  await once(client, "close");
+  expect(statuses()).toEqual(["200"]);
+  await reconnect();
+  client.write(`${range}what?\r\n\r\n`);
+  await once(client, "close");
+  expect(statuses().at(-1)).toBe("400");
+});
+
+/** Clients of a member with the usual limits. Each has made one request. */
+async function connectClients(count: number): Promise<readonly Socket[]> {
   client.destroy();
   await served.close();
-  served = await serve();
+  served = await serve({ maxConcurrentStreams: 10_000 });
   const clients: Socket[] = [];
   onTestFinished(() => clients.forEach((one) => one.destroy()));
   // The member accepts one connection in each turn, so all have to be there before they send.
-  while (clients.length < 12) {
+  while (clients.length < count) {
     await reconnect();
     clients.push(client);
     client.write(range);
     await once(client, "data");
   }
+  return clients;
+}
+
+/** The most that a count grows between two turns, until the member has ended so many calls. That may be parts of two turns. */
+async function mostInTurn(count: () => number, calls: number): Promise<number> {
+  let [last, most] = [count(), 0];
+  while (served.calls.length < calls) {
+    await new Promise(setImmediate);
+    most = Math.max(most, count() - last);
+    last = count();
+  }
+  return most;
+}
+
+test("very many requests that are sent together are parsed in slices", async () => {
+  const clients = await connectClients(4);
+  let parsed = 0;
+  const count = (): void => void parsed++;
+  subscribe("http.server.request.start", count);
+  onTestFinished(() => void unsubscribe("http.server.request.start", count));
+  useSlowClock();
+  for (const one of clients) one.write(range.repeat(600));
+  expect(await mostInTurn(() => parsed, 4 * 601)).toBeLessThan(1_000);
+  expect(parsed).toBe(4 * 600);
+});
+
+test("requests that have waited behind another are not all carried out in one turn", async () => {
+  await connectClients(1);
+  let open = (): void => undefined;
+  served.backend.gate = new Promise((resolve) => (open = resolve));
+  const local = requestOf("/v3/kv/range", '{"key":"YQ==","serializable":true}');
+  client.write(requestOf("/v3/kv/put", '{"key":"YQ=="}') + local.repeat(50));
+  await expect.poll(() => served.backend.waiting).toBe(1);
+  open();
+  expect(await mostInTurn(() => served.calls.length, 52)).toBeLessThanOrEqual(2);
+});
+
+test("a body in chunks of one byte is parsed in slices", async () => {
+  const clients = await connectClients(4);
+  const chunks = vi.spyOn(IncomingMessage.prototype, "push");
+  onTestFinished(() => chunks.mockRestore());
+  useSlowClock();
+  const body = JSON.stringify({ key: "YQ==", value: btoa("v".repeat(6_000)) }).replaceAll(/./g, "1\r\n$&\r\n");
+  const head = "POST /v3/kv/put HTTP/1.1\r\nHost: member\r\nTransfer-Encoding: chunked\r\n\r\n";
+  for (const one of clients) one.write(`${head}${body}0\r\n\r\n`);
+  expect(await mostInTurn(() => chunks.mock.calls.length, 8)).toBeLessThan(12_000);
+  expect(served.calls.slice(4)).toEqual(clients.map(() => "KV/Put OK"));
+});
+
+test("the bodies of all clients are read in slices, and each arrives whole", async () => {
+  const clients = await connectClients(12);
   const pieces = vi.spyOn(JsonValues.prototype, "push");
   onTestFinished(() => pieces.mockRestore());
   // Two pieces then fill a slice.
@@ -94,13 +158,6 @@ test("the bodies of all clients are read in slices, and each arrives whole", asy
   for (const [at, one] of clients.entries()) {
     one.write(requestOf("/v3/kv/put", JSON.stringify({ key: btoa(`k${at}`), value })));
   }
-  let most = 0;
-  while (served.calls.length < 2 * clients.length) {
-    await new Promise(setImmediate);
-    most = Math.max(most, pieces.mock.calls.length);
-    pieces.mockClear();
-  }
-  // This loop may see parts of two turns.
-  expect(most).toBeLessThanOrEqual(4);
+  expect(await mostInTurn(() => pieces.mock.calls.length, 2 * clients.length)).toBeLessThanOrEqual(4);
   expect(served.calls.slice(clients.length)).toEqual(clients.map(() => "KV/Put OK"));
 });

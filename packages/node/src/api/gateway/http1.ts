@@ -3,7 +3,7 @@
 import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { TLSSocket } from "node:tls";
+import type { Duplex } from "node:stream";
 import { MEMBER_FAULTS } from "../errors.ts";
 import type { Work } from "../transport/exchange.ts";
 import { QUEUE_BYTES_MAX } from "../transport/h2/stream.ts";
@@ -13,6 +13,7 @@ import { hasShare, LONG_BYTES, onLongSent } from "../transport/sending-share.ts"
 import type { SlicedReading } from "../transport/sliced-reading.ts";
 import type { HeaderFields, WebRequest } from "../transport/web-request.ts";
 import { answer, errorAnswer } from "./answers.ts";
+import { SlicedSocket } from "./sliced-socket.ts";
 
 /** The time for a client to send a request's headers. */
 const HEADERS_MS = 60_000;
@@ -26,7 +27,7 @@ export class Http1Server implements Work {
   readonly #openMax: number;
   readonly #reading: SlicedReading;
   readonly #onRequest: OnRequest;
-  readonly #connections = new Map<Socket, Http1Connection>();
+  readonly #connections = new Map<Duplex, Http1Connection>();
   /** Requests without a complete response, and calls that run. */
   #open = 0;
   #working = 0;
@@ -42,18 +43,15 @@ export class Http1Server implements Work {
   }
 
   accept(socket: Socket): Http1Connection {
-    const connection = new Http1Connection(socket, () => {
-      this.#open -= 1;
-    });
-    this.#connections.set(socket, connection);
-    socket.once("close", () => this.#connections.delete(socket));
     socket.setNoDelay(true);
     socket.setKeepAlive(true, PROBE_MS);
-    this.#server.emit("connection", socket);
-    // Node pauses its parser while answers wait, but TLS still passes on the records that it has read, and that breaks the
-    // connection. With a listener for data, Node reads through the socket's buffer, where these records can wait.
-    if (socket instanceof TLSSocket) socket.on("data", () => undefined);
-    socket.resume();
+    const sliced = new SlicedSocket(socket, this.#reading);
+    const connection = new Http1Connection(sliced, () => {
+      this.#open -= 1;
+    });
+    this.#connections.set(sliced, connection);
+    sliced.once("close", () => this.#connections.delete(sliced));
+    this.#server.emit("connection", sliced);
     return connection;
   }
 
@@ -83,14 +81,14 @@ export class Http1Server implements Work {
  * section 9.3.2.
  */
 export class Http1Connection {
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #onEnd: () => void;
-  /** The functions that begin the requests without a complete response. Only the first has been called. */
+  /** The functions that begin the requests without a complete response. Only the first may have been called. */
   #open: (() => void)[] = [];
   #isEnding = false;
 
   /** Calls `onEnd` for each request that is answered, or whose client is gone. */
-  constructor(socket: Socket, onEnd: () => void) {
+  constructor(socket: Duplex, onEnd: () => void) {
     this.#socket = socket;
     this.#onEnd = onEnd;
     // Node tells only the first response that the client is gone.
@@ -118,7 +116,9 @@ export class Http1Connection {
   #next(): void {
     if (this.#open.shift() === undefined) return;
     this.#onEnd();
-    this.#open[0]?.();
+    const [next] = this.#open;
+    // Otherwise all requests that need not wait for anything would be carried out in one turn.
+    if (next !== undefined) setImmediate(() => this.#open[0] === next && next());
     this.#endIfIdle();
   }
 

@@ -151,6 +151,7 @@ class GrpcServer implements Transport {
     socket.on("error", () => undefined);
     this.#withGateway(
       ({ http1 }) => {
+        if (socket.destroyed) return;
         const connection = http1.accept(socket);
         this.#connections.add(connection);
         socket.on("close", () => this.#connections.delete(connection));

@@ -117,3 +117,25 @@ test("the last piece comes before the end, also if it has to wait", async () => 
   await once(socket, "end");
   expect(pieces).toEqual(["1", "2", "3"]);
 });
+
+test("short pieces overtake long ones, but leave them half of each slice", async () => {
+  const { pieces, client } = open();
+  const clients = Array.from({ length: 8 }, () => client());
+  await turn();
+  for (const [at, { send }] of clients.entries()) send(at < 5 ? `L${at}`.padEnd(2_000) : `s${at}`);
+  while (pieces.length < clients.length) await turn();
+  expect(pieces.map((piece) => piece.trim())).toEqual(["L0", "L1", "s5", "L2", "s6", "L3", "s7", "L4"]);
+});
+
+test("a reader that has become full while it waited gets nothing", async () => {
+  const { pieces, client } = open();
+  const { socket, send } = client(() => pieces.length === 2);
+  await turn();
+  send("1", "2", "3");
+  await turn();
+  await turn();
+  expect(pieces).toEqual(["1", "2"]);
+  socket.resume();
+  await turn();
+  expect(pieces).toEqual(["1", "2", "3"]);
+});

@@ -6,20 +6,25 @@
 import type { Readable } from "node:stream";
 
 export type Reader = {
-  /** Returns null, or the rest of the piece if the slice has to end before it. */
-  readonly onPiece: (piece: Buffer) => Buffer | null;
+  /** Returns null, or the rest of the piece if the slice has to end before it. `hasTime` tells whether it may go on. */
+  readonly onPiece: (piece: Buffer, hasTime: () => boolean) => Buffer | null;
   /** Whether the reader has paused the source itself. Then it also resumes it. */
   readonly isFull: () => boolean;
 };
 
 /** After reading has taken so many milliseconds, the rest waits for the next turn. */
 const SLICE_MS = 16;
+/** A piece up to this size does not wait behind longer ones: it may be a probe, or the renewal of a lease. */
+const SHORT_BYTES = 1024;
 
-/** The slices are for all sources together: the sockets of HTTP/2, and the bodies of requests in HTTP/1.1. */
+/** Paused sources whose data have come after the end of a slice, in that order. */
+type Line = Map<Readable, Reader>;
+
+/** The slices are for all sources together: the sockets, and the bodies of requests in HTTP/1.1. */
 export class SlicedReading {
   readonly #now: () => number;
-  /** Paused sources whose data have come after the end of a slice, in that order. */
-  readonly #waiting = new Map<Readable, Reader>();
+  readonly #short: Line = new Map();
+  readonly #long: Line = new Map();
   #spentMs = 0;
   #turn: NodeJS.Immediate | null = null;
 
@@ -35,7 +40,7 @@ export class SlicedReading {
       if (rest === null) return;
       // Back in the source, the piece comes before its end, and keeps it from reading much more.
       source.pause().unshift(rest);
-      this.#waiting.set(source, reader);
+      (rest.length <= SHORT_BYTES ? this.#short : this.#long).set(source, reader);
       end.ref();
     });
   }
@@ -46,21 +51,28 @@ export class SlicedReading {
   }
 
   #give(reader: Reader, piece: Buffer): Buffer | null {
-    const begun = this.#now();
-    const rest = reader.onPiece(piece);
-    this.#spentMs += rest === null ? this.#now() - begun : SLICE_MS;
+    // A socket's piece may contain that of a body, whose time then counts once.
+    const begun = this.#now() - this.#spentMs;
+    const rest = reader.onPiece(piece, () => this.#spentMs < SLICE_MS && this.#now() - begun < SLICE_MS);
+    this.#spentMs = rest === null ? this.#now() - begun : SLICE_MS;
     return rest;
   }
 
   #nextSlice(): void {
     this.#turn = null;
     this.#spentMs = 0;
-    for (const [source, reader] of this.#waiting) {
-      if (this.#spentMs >= SLICE_MS) {
-        this.#sliceEnd().ref();
-        return;
-      }
-      this.#waiting.delete(source);
+    // Each line gets half of the slice, and what the other does not need.
+    this.#serve(this.#short, SLICE_MS / 2);
+    this.#serve(this.#long, SLICE_MS);
+    this.#serve(this.#short, SLICE_MS);
+    if (this.#short.size + this.#long.size > 0) this.#sliceEnd().ref();
+  }
+
+  #serve(line: Line, untilMs: number): void {
+    for (const [source, reader] of line) {
+      if (this.#spentMs >= untilMs) return;
+      line.delete(source);
+      if (reader.isFull()) continue;
       // This emits what the source has, or from Node 26 on its first piece. Further data wait behind those of the others.
       source.read();
       if (!reader.isFull()) source.resume();

@@ -1,0 +1,64 @@
+import type { Socket } from "node:net";
+import { Duplex } from "node:stream";
+import type { SlicedReading } from "../transport/sliced-reading.ts";
+
+/** Node's parser gets so many bytes at a time: a few hundred requests at most, or a few thousand chunks of a body. */
+const PART_BYTES = 16 * 1024;
+
+type Done = (error?: Error | null) => void;
+
+/**
+ * A socket for Node's HTTP server that passes on what the client sends in slices. With the socket itself, that server would parse
+ * megabytes from each client in one turn. Data wait in the socket, not here.
+ */
+export class SlicedSocket extends Duplex {
+  readonly #socket: Socket;
+
+  constructor(socket: Socket, reading: SlicedReading) {
+    super({ decodeStrings: false, writableHighWaterMark: socket.writableHighWaterMark });
+    this.#socket = socket;
+    const onPiece = (piece: Buffer, hasTime: () => boolean): Buffer | null => {
+      for (let at = 0; at < piece.length; at += PART_BYTES) {
+        if (this.isPaused() || (at > 0 && !hasTime())) return piece.subarray(at);
+        this.push(piece.subarray(at, at + PART_BYTES));
+      }
+      return null;
+    };
+    reading.read(socket.pause(), { onPiece, isFull: () => this.isPaused() });
+    // The server pauses while answers wait, or a body is not taken.
+    this.on("pause", () => socket.pause());
+    this.on("resume", () => this.isPaused() || socket.resume());
+    socket.on("end", () => this.push(null));
+    socket.on("timeout", () => this.emit("timeout"));
+    socket.on("close", () => this.destroy());
+  }
+
+  setTimeout(ms: number): this {
+    this.#socket.setTimeout(ms);
+    return this;
+  }
+
+  /** Closes once everything is sent, even if the client does not. */
+  destroySoon(): void {
+    this.end(() => this.destroy());
+  }
+
+  override _read(): void {}
+
+  override _writev(parts: readonly { chunk: Buffer | string; encoding: BufferEncoding }[], done: Done): void {
+    this.#socket.cork();
+    for (const [at, { chunk, encoding }] of parts.entries()) {
+      this.#socket.write(chunk, encoding, at === parts.length - 1 ? done : undefined);
+    }
+    this.#socket.uncork();
+  }
+
+  override _final(done: Done): void {
+    this.#socket.end(done);
+  }
+
+  override _destroy(error: Error | null, done: Done): void {
+    this.#socket.destroy();
+    done(error);
+  }
+}
