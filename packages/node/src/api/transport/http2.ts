@@ -18,6 +18,7 @@ import { timeoutMsOf } from "./deadline.ts";
 import type { Exchange, Work } from "./exchange.ts";
 import { onFirstBytes } from "./first-bytes.ts";
 import { GrpcExchange } from "./grpc-exchange.ts";
+import { Handshakes } from "./handshakes.ts";
 import { Connection } from "./h2/connection.ts";
 import { ERROR } from "./h2/framing.ts";
 import type { Headers } from "./h2/hpack.ts";
@@ -66,8 +67,12 @@ class GrpcServer implements Transport {
   readonly addresses: PeerAddress[] = [];
   readonly #options: TransportOptions;
   readonly #servers: Server[] = [];
-  /** The items of `#servers` that use TLS. */
-  readonly #tlsServers: TlsServer[] = [];
+  /** It does not listen itself, but gets each connection when that has its turn. Null without TLS. */
+  readonly #tlsServer: TlsServer | null;
+  readonly #handshakes = new Handshakes((socket) => {
+    if (this.#isClosing) socket.destroy();
+    else this.#tlsServer?.emit("connection", socket);
+  });
   readonly #sockets = new Set<Socket>();
   readonly #connections = new Set<Pick<Connection, "close" | "destroy">>();
   readonly #reading = new SlicedReading();
@@ -77,17 +82,17 @@ class GrpcServer implements Transport {
 
   constructor(options: TransportOptions) {
     this.#options = options;
+    this.#tlsServer = options.tls === null ? null : this.#tlsServerOf(options.tls);
   }
 
   async listen({ host, port }: PeerAddress): Promise<void> {
-    const { tls } = this.#options;
-    const server = tls === null ? createServer() : this.#tlsServer(tls);
-    // Also those whose TLS handshake never ends, which the server would wait for when it closes.
-    server.on("connection", (socket: Socket) => {
+    const server = createServer((socket) => {
+      // Also those whose TLS handshake never ends, which the server would wait for when it closes.
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));
+      if (this.#tlsServer === null) this.#onSocket(socket);
+      else onFirstBytes(socket, () => this.#handshakes.add(socket));
     });
-    server.on(tls === null ? "connection" : "secureConnection", (socket: Socket) => this.#onSocket(socket));
     server.listen(port, hostToListenOn(host));
     await once(server, "listening");
     this.#servers.push(server);
@@ -95,7 +100,7 @@ class GrpcServer implements Transport {
   }
 
   setTls(tls: TlsIdentity): void {
-    for (const server of this.#tlsServers) server.setSecureContext(serverOptions(tls));
+    this.#tlsServer?.setSecureContext(serverOptions(tls));
   }
 
   async close(graceMs: number): Promise<void> {
@@ -113,11 +118,11 @@ class GrpcServer implements Transport {
     clearTimeout(timer);
   }
 
-  #tlsServer(tls: TlsIdentity): TlsServer {
+  #tlsServerOf(tls: TlsIdentity): TlsServer {
     // `#onSocket` rejects untrusted clients, since it can give the reason.
     const ALPNProtocols = this.#options.gateway === undefined ? [ALPN] : [ALPN, "http/1.1"];
     const server = createTlsServer({ ...serverOptions(tls), ALPNProtocols, rejectUnauthorized: false });
-    this.#tlsServers.push(server);
+    server.on("secureConnection", (socket: TLSSocket) => this.#onSocket(socket));
     server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
       this.#options.onTurnedAway(socket.remoteAddress ?? "unknown", `TLS handshake failed: ${error.message}`);
     });

@@ -3,7 +3,8 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { connect as connectSocket } from "node:net";
-import { afterEach, beforeAll, expect, test } from "vitest";
+import { setImmediate as turn } from "node:timers/promises";
+import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { tlsOf, makeCa, makePair } from "../../security/fixture.ts";
 import type { Pair } from "../../security/fixture.ts";
 import type { TlsIdentity } from "../../security/tls.ts";
@@ -77,7 +78,38 @@ test("a client that never begins its handshake does not keep the member from sto
   const gone = once(silent, "close");
   await transport.close(0);
   await gone;
-  await expect.poll(() => turnedAway).toEqual(["unknown TLS handshake failed: socket hang up"]);
+  expect(turnedAway).toEqual([]);
+});
+
+/** Clients that the server has accepted. All of them then send something that is not TLS, which its handshake notices at once. */
+async function crowdAt(transport: Transport, count: number): Promise<void> {
+  const port = transport.addresses[0]?.port ?? 0;
+  const clients = Array.from({ length: count }, () => connectSocket(port, "127.0.0.1").on("error", () => undefined));
+  onTestFinished(() => clients.forEach((client) => client.destroy()));
+  await Promise.all(clients.map((client) => once(client, "connect")));
+  expect(await echo(transport, null)).toBe("echo");
+  for (const client of clients) client.write("no hello of TLS");
+}
+
+test("only a few handshakes begin in each turn, and all clients have theirs", async () => {
+  const transport = await open({});
+  await crowdAt(transport, 40);
+  const late = echo(transport, null);
+  while (turnedAway.length < 40) {
+    const before = turnedAway.length;
+    await turn();
+    // This loop may see parts of two turns.
+    expect(turnedAway.length - before).toBeLessThanOrEqual(4);
+  }
+  expect(await late).toBe("echo");
+  await transport.close(0);
+});
+
+test("a member that stops begins no more handshakes", async () => {
+  const transport = await open({});
+  await crowdAt(transport, 40);
+  await transport.close(60_000);
+  expect(turnedAway).toEqual([]);
 });
 
 test("with client certificates, only those signed by the CA are accepted", async () => {
