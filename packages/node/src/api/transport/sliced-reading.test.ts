@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { Socket } from "node:net";
+import { Readable } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SlicedReading } from "./sliced-reading.ts";
@@ -138,4 +139,21 @@ test("a reader that has become full while it waited gets nothing", async () => {
   socket.resume();
   await turn();
   expect(pieces).toEqual(["1", "2", "3"]);
+});
+
+test("a source does not fill up if its reader takes less in each slice than it can deliver", async () => {
+  const pieceBytes = 64 * 1024;
+  const source = new Readable({ read: () => void setImmediate(() => source.push(Buffer.alloc(pieceBytes))) });
+  onTestFinished(() => void source.destroy());
+  let [slices, most] = [0, 0];
+  const onPiece = (piece: Buffer): Buffer | null => {
+    slices += 1;
+    return piece.length > 1_000 ? piece.subarray(1_000) : null;
+  };
+  new SlicedReading(() => 0).read(source, { onPiece, isFull: () => false });
+  while (slices < 200) {
+    await turn();
+    most = Math.max(most, source.readableLength);
+  }
+  expect(most).toBeLessThanOrEqual(3 * pieceBytes);
 });

@@ -16,6 +16,8 @@ export type Reader = {
 const SLICE_MS = 16;
 /** A piece up to this size does not wait behind longer ones: it may be a probe, or the renewal of a lease. */
 const SHORT_BYTES = 1024;
+/** The most that is taken from a source at once. An empty source reads more, so it would grow each time a rest is put back. */
+const PIECE_BYTES = 64 * 1024;
 
 /** Paused sources whose data have come after the end of a slice, in that order. */
 type Line = Map<Readable, Reader>;
@@ -73,8 +75,8 @@ export class SlicedReading {
       if (this.#spentMs >= untilMs) return;
       line.delete(source);
       if (reader.isFull()) continue;
-      // This emits what the source has, or from Node 26 on its first piece. Further data wait behind those of the others.
-      source.read();
+      // This emits a piece. Further data wait behind those of the others.
+      source.read(Math.min(source.readableLength, PIECE_BYTES));
       if (!reader.isFull()) source.resume();
     }
   }
