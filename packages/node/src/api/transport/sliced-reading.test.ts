@@ -157,3 +157,24 @@ test("a source does not fill up if its reader takes less in each slice than it c
   }
   expect(most).toBeLessThanOrEqual(3 * pieceBytes);
 });
+
+test("the time for a body's piece within that of its socket counts once", async () => {
+  let now = 0;
+  const reading = new SlicedReading(() => now);
+  const [socket, body] = [new Readable({ read: () => {} }), new Readable({ read: () => {} })];
+  const readerOf = (take: (piece: Buffer) => void) => ({
+    onPiece: (piece: Buffer) => (take(piece), null),
+    isFull: () => false,
+  });
+  reading.read(
+    socket,
+    readerOf((piece) => body.push(piece)),
+  );
+  reading.read(
+    body,
+    readerOf(() => (now += 5)),
+  );
+  await turn();
+  for (const piece of "123456") socket.push(piece);
+  expect(now).toBe(20);
+});
