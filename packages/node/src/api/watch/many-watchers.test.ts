@@ -292,3 +292,20 @@ test("a request for progress does not go through all watchers of its stream", ()
   expect(client.responses).toMatchObject([{ canceled: true }, { watchId: -1 }]);
   expect(looks).toHaveBeenCalledTimes(1);
 });
+
+test("a request for progress waits for each watcher that begins later, and looks no more at those that have begun", () => {
+  const client = crowd((at) => ({ startRevision: rig.hub.revision + 2 + at }), 2);
+  const { revision } = rig.hub;
+  const answers = () => client.responses.filter(({ watchId }) => watchId === -1).map(({ header }) => header.revision);
+  client.ask({ progressRequest: {} });
+  for (const _ of [1, 2]) {
+    expect(answers()).toEqual([]);
+    write();
+    rig.hub.finishDeliveries();
+  }
+  expect(answers()).toEqual([revision + 2]);
+  const looks = vi.spyOn(rig.hub, "isUpToDate");
+  client.ask({ progressRequest: {} });
+  expect(answers()).toHaveLength(2);
+  expect(looks).not.toHaveBeenCalled();
+});
