@@ -13,7 +13,7 @@ test("threads stop at once if Ctrl-C has come before they start", async () => {
 });
 
 test("a slow thread still finds the violation that comes before that of a fast one", async () => {
-  const specFile = fileURLToPath(new URL("fixtures/slow-thread.ts", import.meta.url));
+  const specFile = fileURLToPath(new URL("../cli/fixtures/slow-thread.ts", import.meta.url));
   const files = { name: "slow-thread", specFile, manifestFile: "", mutantsFile: "" };
   const work = { title: "slow-thread", files, parameters: {}, limits: {} };
   const { workers, properties } = await runTogether(work, 2, () => {}, new AbortController().signal);

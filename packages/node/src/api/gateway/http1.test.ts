@@ -136,6 +136,13 @@ test("requests that have waited behind another are not all carried out in one tu
   expect(await mostInTurn(() => served.calls.length, 52)).toBeLessThanOrEqual(2);
 });
 
+test("a client that ends its side after its requests gets the answers that need not wait", async () => {
+  await connectClients(1);
+  client.end(requestOf("/v3/kv/range", '{"key":"YQ==","serializable":true}').repeat(100));
+  await once(client, "close");
+  expect(statuses()).toHaveLength(1 + 100);
+});
+
 test("a body in chunks of one byte is parsed in slices", async () => {
   const clients = await connectClients(4);
   const chunks = vi.spyOn(IncomingMessage.prototype, "push");

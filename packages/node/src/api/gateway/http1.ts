@@ -81,14 +81,14 @@ export class Http1Server implements Work {
  * section 9.3.2.
  */
 export class Http1Connection {
-  readonly #socket: Duplex;
+  readonly #socket: SlicedSocket;
   readonly #onEnd: () => void;
   /** The functions that begin the requests without a complete response. Only the first may have been called. */
   #open: (() => void)[] = [];
   #isEnding = false;
 
   /** Calls `onEnd` for each request that is answered, or whose client is gone. */
-  constructor(socket: Duplex, onEnd: () => void) {
+  constructor(socket: SlicedSocket, onEnd: () => void) {
     this.#socket = socket;
     this.#onEnd = onEnd;
     // Node tells only the first response that the client is gone.
@@ -118,7 +118,7 @@ export class Http1Connection {
     this.#onEnd();
     const [next] = this.#open;
     // Otherwise all requests that need not wait for anything would be carried out in one turn.
-    if (next !== undefined) setImmediate(() => this.#open[0] === next && next());
+    if (next !== undefined) this.#socket.defer(() => this.#open[0] === next && next());
     this.#endIfIdle();
   }
 

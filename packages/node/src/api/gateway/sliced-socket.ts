@@ -13,6 +13,8 @@ type Done = (error?: Error | null) => void;
  */
 export class SlicedSocket extends Duplex {
   readonly #socket: Socket;
+  /** How much work the client's end has to wait for. */
+  #deferred = 0;
 
   constructor(socket: Socket, reading: SlicedReading) {
     super({ decodeStrings: false, writableHighWaterMark: socket.writableHighWaterMark });
@@ -28,9 +30,25 @@ export class SlicedSocket extends Duplex {
     // The server pauses while answers wait, or a body is not taken.
     this.on("pause", () => socket.pause());
     this.on("resume", () => this.isPaused() || socket.resume());
-    socket.on("end", () => this.push(null));
+    socket.allowHalfOpen = true;
+    socket.on("end", () => this.defer(() => undefined));
     socket.on("timeout", () => this.emit("timeout"));
     socket.on("close", () => this.destroy());
+  }
+
+  /**
+   * Does `work` in the next turn. The server gives up all requests at the client's end, so that waits for this work, and for what it
+   * defers in turn.
+   */
+  defer(work: () => void): void {
+    this.#deferred += 1;
+    setImmediate(() => {
+      work();
+      setImmediate(() => {
+        this.#deferred -= 1;
+        if (this.#deferred === 0 && this.#socket.readableEnded) this.push(null);
+      });
+    });
   }
 
   setTimeout(ms: number): this {

@@ -55,7 +55,7 @@ export class SlicedReading {
   #give(reader: Reader, piece: Buffer): Buffer | null {
     // A socket's piece may contain that of a body, whose time then counts once.
     const begun = this.#now() - this.#spentMs;
-    const rest = reader.onPiece(piece, () => this.#spentMs < SLICE_MS && this.#now() - begun < SLICE_MS);
+    const rest = reader.onPiece(piece, () => this.#now() - begun < SLICE_MS);
     this.#spentMs = rest === null ? this.#now() - begun : SLICE_MS;
     return rest;
   }
