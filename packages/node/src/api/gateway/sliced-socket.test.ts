@@ -109,3 +109,12 @@ test("`destroySoon` sends all of a long answer, and closes although the client d
   const [received] = await Promise.all([allOf(client), once(socket, "close")]);
   expect(received.length).toBe(LONG_ANSWER.length);
 });
+
+test("after an error the client gets what was written, and the socket closes although the client does not", async () => {
+  const { client, socket, sliced, parts } = await open();
+  sliced.on("error", () => undefined).write("refused");
+  sliced.destroy(new Error("invalid"));
+  client.write(Buffer.alloc(PART_BYTES));
+  const [received] = await Promise.all([allOf(client), once(socket, "close")]);
+  expect([String(received), parts]).toEqual(["refused", []]);
+});

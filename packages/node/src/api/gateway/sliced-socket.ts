@@ -5,6 +5,9 @@ import type { SlicedReading } from "../transport/sliced-reading.ts";
 /** Node's parser gets so many bytes at a time: a few hundred requests at most, or a few thousand chunks of a body. */
 const PART_BYTES = 16 * 1024;
 
+/** The time for the answer to an invalid request to reach its client. */
+const FAREWELL_MS = 500;
+
 type Done = (error?: Error | null) => void;
 
 /**
@@ -20,7 +23,7 @@ export class SlicedSocket extends Duplex {
     super({ decodeStrings: false, writableHighWaterMark: socket.writableHighWaterMark });
     this.#socket = socket;
     const onPiece = (piece: Buffer, hasTime: () => boolean): Buffer | null => {
-      for (let at = 0; at < piece.length; at += PART_BYTES) {
+      for (let at = 0; at < piece.length && !this.destroyed; at += PART_BYTES) {
         if (this.isPaused() || (at > 0 && !hasTime())) return piece.subarray(at);
         this.push(piece.subarray(at, at + PART_BYTES));
       }
@@ -76,7 +79,15 @@ export class SlicedSocket extends Duplex {
   }
 
   override _destroy(error: Error | null, done: Done): void {
-    this.#socket.destroy();
+    if (error === null || this.#socket.destroyed) this.#socket.destroy();
+    else this.#sayFarewell();
     done(error);
+  }
+
+  /** The server has just written why it refuses a request. TLS may not have sent that yet, and unread data would cause a reset. */
+  #sayFarewell(): void {
+    const timer = setTimeout(() => this.#socket.destroy(), FAREWELL_MS).unref();
+    this.#socket.once("close", () => clearTimeout(timer));
+    this.#socket.end().resume();
   }
 }

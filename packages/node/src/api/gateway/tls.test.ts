@@ -83,3 +83,17 @@ test("requests that arrive while many answers wait don't break the connection", 
   await new Promise((resolve) => socket.on("close", resolve));
   expect(received.match(/HTTP\/1\.1 (?:200|429)/g)).toHaveLength(602);
 });
+
+test("a client whose headers are too long is told so", async () => {
+  const client = await makePair({ name: "client", ca });
+  // The first connection loads the gateway.
+  for (const _ of [1, 2]) {
+    const socket = connectTls({ host: "127.0.0.1", port: transport.addresses[0]?.port, ca: ca.cert, ...client });
+    let received = "";
+    socket.on("data", (piece) => (received += String(piece)));
+    await once(socket, "secureConnect");
+    socket.write(`GET /version HTTP/1.1\r\nLong: ${"x".repeat(40_000)}\r\n\r\n`);
+    await once(socket, "close");
+    expect(received).toMatch(/^HTTP\/1\.1 431 /);
+  }
+});
