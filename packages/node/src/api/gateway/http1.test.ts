@@ -1,6 +1,6 @@
 /** Connections of HTTP/1.1 that are used again, or by clients that do not wait for answers. */
 
-import { once } from "node:events";
+import { EventEmitter, once } from "node:events";
 import { IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import type { Socket } from "node:net";
@@ -9,6 +9,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest"
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
 import { useSlowClock } from "../testing/slow-clock.ts";
+import { Http1Connection } from "./http1.ts";
 import { JsonValues } from "./json-values.ts";
 
 let served: Served;
@@ -59,6 +60,20 @@ test("a client that leaves takes all its requests with it", async () => {
   await reconnect();
   client.write(range + range + range);
   await expect.poll(statuses).toEqual(["200", "200", "200"]);
+});
+
+test("a request does not begin if its client leaves while it waits for its turn", () => {
+  const deferred: (() => void)[] = [];
+  const socket = Object.assign(new EventEmitter(), { defer: (work: () => void) => deferred.push(work) });
+  const connection = new Http1Connection(socket as never, () => undefined);
+  const [first, second] = [new EventEmitter(), vi.fn()];
+  connection.take(first as never, () => undefined);
+  connection.take(new EventEmitter() as never, second);
+  first.emit("close");
+  socket.emit("close");
+  expect(deferred).toHaveLength(1);
+  deferred[0]?.();
+  expect(second).not.toHaveBeenCalled();
 });
 
 test("a stream that fails early does not hold up the next request", async () => {
