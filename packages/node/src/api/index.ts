@@ -31,7 +31,7 @@ import { watchMethod } from "./services/watch.ts";
 import { codeName } from "./status.ts";
 import { ArrivalRoom } from "./transport/arrival-room.ts";
 import { openHttp2 } from "./transport/http2.ts";
-import type { OpenTransport } from "./transport/transport.ts";
+import type { OpenTransport, TransportOptions } from "./transport/transport.ts";
 import { counted } from "./traffic.ts";
 import type { Traffic } from "./traffic.ts";
 import { WatchHub } from "./watch/hub.ts";
@@ -92,12 +92,13 @@ export async function openApiOver(open: OpenTransport, options: ApiOptions): Pro
     hub.close();
   };
   try {
-    const transport = await open({
-      methods: new Map(
-        methodsOf(member, hub).map((method) =>
-          counted(spans === null ? leaderWatch.guard(method) : spanned(leaderWatch.guard(method), spans), metrics),
-        ),
+    const methods = new Map(
+      methodsOf(member, hub).map((method) =>
+        counted(spans === null ? leaderWatch.guard(method) : spanned(leaderWatch.guard(method), spans), metrics),
       ),
+    );
+    const transport = await open({
+      methods,
       listen: options.listen,
       tls: options.tls,
       onTurnedAway: options.onTurnedAway,
@@ -105,12 +106,7 @@ export async function openApiOver(open: OpenTransport, options: ApiOptions): Pro
       arrivalRoom: new ArrivalRoom(limits.arrivingBytes ?? memoryShares().pendingBytes, limits.unreadMs ?? UNREAD_MS),
       maxConcurrentStreams: limits.maxConcurrentStreams,
       gateway: { isEnabled, origins, probe: (path, search) => answerToProbe(probes, path, search) },
-      onCall(path, code, seconds) {
-        const [, service = "", method = ""] = path.split("/");
-        // Health checks are not counted.
-        if (!service.startsWith(ETCD_PACKAGE)) return;
-        metrics.onCall(service.slice(ETCD_PACKAGE.length), method, codeName(code), seconds);
-      },
+      onCall: callCounter(methods.keys(), metrics),
     });
     return {
       addresses: transport.addresses,
@@ -129,6 +125,19 @@ export async function openApiOver(open: OpenTransport, options: ApiOptions): Pro
     stop();
     throw error;
   }
+}
+
+/** Counts the calls of etcd's own services, and so no health checks. */
+function callCounter(paths: Iterable<string>, metrics: ApiMetrics): TransportOptions["onCall"] {
+  const names = new Map<string, { readonly service: string; readonly method: string }>();
+  for (const path of paths) {
+    const [, service = "", method = ""] = path.split("/");
+    if (service.startsWith(ETCD_PACKAGE)) names.set(path, { service: service.slice(ETCD_PACKAGE.length), method });
+  }
+  return (path, code, seconds) => {
+    const name = names.get(path);
+    if (name !== undefined) metrics.onCall(name.service, name.method, codeName(code), seconds);
+  };
 }
 
 function methodsOf(member: ApiMember, hub: WatchHub): readonly NamedMethod[] {

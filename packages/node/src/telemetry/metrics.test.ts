@@ -185,6 +185,18 @@ test("calls have the names of Go's gRPC, with durations only if enabled", async 
   }
 });
 
+test("calls and bytes count once, however often they are read", async () => {
+  const made = metrics();
+  for (const total of [1, 2]) {
+    made.api.onCall("KV", "Put", "OK", 0);
+    made.api.onCall("KV", "Put", "UNAVAILABLE", 0);
+    made.api.onSent(1);
+    await lines(made);
+    const counts = await lines(made, "grpc_server_handled", "etcd_network_client_grpc_sent");
+    expect(counts.map((line) => Number(line.split(" ").at(-1)))).toEqual([total, total, total]);
+  }
+});
+
 test("the process is measured as well", async () => {
   expect(await lines(metrics(), "process_resident_memory_bytes", "quorate_build_info")).toHaveLength(2);
 });

@@ -7,7 +7,10 @@ import { monitorEventLoopDelay } from "node:perf_hooks";
 import { collectDefaultMetrics, Counter, exponentialBuckets, Gauge, Histogram, Registry } from "prom-client";
 import type { MemberStatus } from "../server/backend.ts";
 import type { ClientCommand, MemberId, StoreCommand } from "../store/types.ts";
-import { goCodeName, grpcType } from "./grpc-names.ts";
+import { callMetrics } from "./call-metrics.ts";
+import type { CallMetrics } from "./call-metrics.ts";
+import { tallies } from "./tallies.ts";
+import type { Tally } from "./tallies.ts";
 
 /** The state of the connection to another member. Counts only grow. */
 export type PeerFigures = {
@@ -55,13 +58,6 @@ export type MemberMetrics = {
   onSetback(): void;
 };
 
-/** `code` is the name of a gRPC status, such as `NOT_FOUND`. */
-type CallMetrics = {
-  onReceived(bytes: number): void;
-  onSent(bytes: number): void;
-  onCall(service: string, method: string, code: string, seconds: number): void;
-};
-
 export type Metrics = {
   readonly registry: Registry;
   readonly member: MemberMetrics;
@@ -91,7 +87,7 @@ export function createMetrics({ version, quotaBytes, detail }: MetricsOptions): 
   return {
     registry,
     member: memberMetrics(registry),
-    api: callMetrics(registry, detail),
+    api: callMetrics(registry, detail === "extensive"),
     watch: (source) => {
       watchTurns(registry);
       watchStatus(registry, source);
@@ -106,7 +102,7 @@ function memberMetrics(registry: Registry): MemberMetrics {
     "etcd_server_leader_changes_seen_total",
     "Changes of the leader that this member has seen.",
   );
-  const applied = counter(registry, "quorate_commands_applied_total", "Commands applied to the store.", ["type"]);
+  const applied = tallies(registry, "quorate_commands_applied_total", "Commands applied to the store.", ["type"]);
   const failed = counter(registry, "etcd_server_proposals_failed_total", "Proposals of this member that failed.");
   const slowApplies = counter(
     registry,
@@ -138,7 +134,7 @@ function memberMetrics(registry: Registry): MemberMetrics {
   const formerInvalid = counter(registry, "quorate_strange_messages_total", "As quorate_invalid_messages_total.");
   const formerRetried = counter(registry, "quorate_setbacks_total", "As quorate_retried_errors_total.");
   let lastLeader: MemberId | null = null;
-  const appliedOf = new Map<StoreCommand["type"], Counter.Internal>();
+  const appliedOf = new Map<StoreCommand["type"], Tally>();
   return {
     onLeader(leader) {
       if (leader === null || leader === lastLeader) return;
@@ -146,9 +142,9 @@ function memberMetrics(registry: Registry): MemberMetrics {
       leaderChanges.inc();
     },
     onApplied: (_, { type }) => {
-      let series = appliedOf.get(type);
-      if (series === undefined) appliedOf.set(type, (series = applied.labels({ type })));
-      series.inc();
+      let tally = appliedOf.get(type);
+      if (tally === undefined) appliedOf.set(type, (tally = applied({ type })));
+      tally.count += 1;
     },
     onProposal: (outcome) => {
       if (outcome === "failed") failed.inc();
@@ -182,61 +178,6 @@ function memberMetrics(registry: Registry): MemberMetrics {
     onSetback: () => {
       retried.inc();
       formerRetried.inc();
-    },
-  };
-}
-
-function callMetrics(registry: Registry, detail: MetricsOptions["detail"]): CallMetrics {
-  const labelNames = ["grpc_type", "grpc_service", "grpc_method"] as const;
-  const handled = counter(registry, "grpc_server_handled_total", "Calls that were answered.", [
-    ...labelNames,
-    "grpc_code",
-  ]);
-  const received = counter(
-    registry,
-    "etcd_network_client_grpc_received_bytes_total",
-    "Bytes of messages from clients.",
-  );
-  const sent = counter(registry, "etcd_network_client_grpc_sent_bytes_total", "Bytes of messages to clients.");
-  const durations =
-    detail === "basic"
-      ? null
-      : new Histogram({
-          name: "grpc_server_handling_seconds",
-          help: "How long calls took.",
-          labelNames,
-          buckets: [0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10],
-          registers: [registry],
-        });
-  /** By service, method and code, since a look-up by labels would cost more than the count itself. */
-  const known = new Map<
-    string,
-    { readonly handled: Counter.Internal; readonly durations: Histogram.Internal<string> | null }
-  >();
-  const knownOf = (service: string, method: string, code: string) => {
-    const labels = {
-      grpc_type: grpcType(service, method),
-      grpc_service: `etcdserverpb.${service}`,
-      grpc_method: method,
-    };
-    return {
-      handled: handled.labels({ ...labels, grpc_code: goCodeName(code) }),
-      durations: durations?.labels(labels) ?? null,
-    };
-  };
-  return {
-    onReceived: (bytes) => {
-      received.inc(bytes);
-    },
-    onSent: (bytes) => {
-      sent.inc(bytes);
-    },
-    onCall(service, method, code, seconds) {
-      const key = `${service} ${method} ${code}`;
-      let series = known.get(key);
-      if (series === undefined) known.set(key, (series = knownOf(service, method, code)));
-      series.handled.inc();
-      series.durations?.observe(seconds);
     },
   };
 }
@@ -377,13 +318,8 @@ function watchPeers(registry: Registry, { memberId, peers }: MetricsSource): voi
   });
 }
 
-function counter<L extends string>(
-  registry: Registry,
-  name: string,
-  help: string,
-  labelNames: readonly L[] = [],
-): Counter<L> {
-  return new Counter({ name, help, labelNames, registers: [registry] });
+function counter(registry: Registry, name: string, help: string): Counter {
+  return new Counter({ name, help, registers: [registry] });
 }
 
 function gauge(registry: Registry, name: string, help: string): Gauge {
