@@ -2,6 +2,7 @@
 
 import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { InFlight } from "./in-flight.ts";
 
@@ -14,6 +15,37 @@ test("is a map with numbers as keys", () => {
   expect([calls.size, calls.get(9), calls.has(9)]).toEqual([2, "call 9", true]);
   calls.clear();
   expect([calls.size, calls.all(), calls.has(9)]).toEqual([0, [], false]);
+});
+
+test("agrees with a Map after any changes", () => {
+  // Numbers that differ only above 32 bits have the same home.
+  const number = fc.tuple(fc.nat(40), fc.nat(2)).map(([low, high]) => low + high * 2 ** 32);
+  fc.assert(
+    fc.property(fc.array(fc.tuple(fc.boolean(), number), { size: "max", maxLength: 400 }), (changes) => {
+      const [calls, map] = [new InFlight<number>(), new Map<number, number>()];
+      for (const [at, [isSet, key]] of changes.entries()) {
+        if (isSet) {
+          calls.set(key, at);
+          map.set(key, at);
+        } else {
+          expect(calls.take(key)).toBe(map.get(key));
+          map.delete(key);
+        }
+      }
+      const entries = [...map].sort(([a], [b]) => a - b);
+      expect(entries.map(([key]) => [key, calls.get(key)])).toEqual(entries);
+      expect([calls.size, calls.all()]).toEqual([map.size, entries.map(([, call]) => call)]);
+    }),
+  );
+});
+
+test("keeps the remaining calls when it shrinks after a burst", () => {
+  const calls = new InFlight<number>();
+  const numbers = Array.from({ length: 50_000 }, (_, at) => at);
+  for (const number of numbers) calls.set(number, number);
+  const [kept, ended] = [numbers.filter((at) => at % 1_000 === 0), numbers.filter((at) => at % 1_000 !== 0)];
+  expect(ended.every((number) => calls.take(number) === number)).toBe(true);
+  expect([calls.all(), kept.map((number) => calls.get(number))]).toEqual([kept, kept]);
 });
 
 setFlagsFromString("--expose-gc");
