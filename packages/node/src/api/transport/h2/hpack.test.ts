@@ -52,6 +52,30 @@ test("entries are removed from the table by newer ones, and if the table becomes
   expect(() => reader.read(hex("bf"))).toThrow("there is no entry 63");
 });
 
+test("a repeated block is read once, unless the table has changed", () => {
+  const reader = new HpackReader(1_000);
+  const [addsA, addsB] = [hex("40 0161 0131"), hex("40 0162 0132")];
+  reader.read(addsA);
+  const first = reader.read(hex("be"));
+  expect(reader.read(hex("be"))).toBe(first);
+  reader.read(addsB);
+  expect([...reader.read(hex("be"))]).toEqual([["b", "2"]]);
+  // Each of these adds an entry.
+  reader.read(addsA);
+  reader.read(addsA);
+  expect([...reader.read(hex("c0"))]).toEqual([["b", "2"]]);
+  // Sets the table's size to 0.
+  reader.read(hex("20"));
+  expect(() => reader.read(hex("c0"))).toThrow("there is no entry 64");
+});
+
+test("a block is remembered by its bytes, and not by its memory", () => {
+  const [reader, block] = [new HpackReader(1_000), hex("82")];
+  expect([...reader.read(block)]).toEqual([[":method", "GET"]]);
+  block[0] = 0x83;
+  expect([...reader.read(block)]).toEqual([[":method", "POST"]]);
+});
+
 test("an invalid block gives an error", () => {
   const read = (text: string) => () => new HpackReader(100).read(hex(text));
   expect(read("80")).toThrow("there is no entry 0");

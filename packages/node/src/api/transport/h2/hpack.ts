@@ -79,6 +79,9 @@ const TABLE_BYTES_MAX = 4096;
 const ENTRY_BYTES = 32;
 const INTEGER_MAX = 2 ** 28;
 
+/** A longer block is not worth remembering. Those of repeated calls have a byte or a few for each field. */
+const REMEMBERED_BYTES_MAX = 128;
+
 /** The headers of one request. If a name is repeated, the first value counts. */
 export type Headers = ReadonlyMap<string, string>;
 
@@ -91,6 +94,10 @@ export class HpackReader {
   #tableBytesMax = TABLE_BYTES_MAX;
   #block: Buffer = Buffer.alloc(0);
   #at = 0;
+  /** Whether the block that is being read has changed the table. */
+  #isTableChanged = false;
+  /** The last block, if it means the same when it comes again, as it does when a client repeats a call. */
+  #last: { readonly block: Uint8Array; readonly headers: Headers } | null = null;
 
   /** `listBytesMax` limits the size of a block's fields, with `ENTRY_BYTES` more for each. */
   constructor(listBytesMax: number) {
@@ -99,8 +106,18 @@ export class HpackReader {
 
   /** @throws HpackError if the block is invalid or too large */
   read(block: Buffer): Headers {
+    if (this.#last !== null && areEqual(block, this.#last.block)) return this.#last.headers;
+    this.#last = null;
+    const headers = this.#fieldsIn(block);
+    if (this.#isTableChanged || block.length > REMEMBERED_BYTES_MAX) return headers;
+    this.#last = { block: new Uint8Array(block), headers };
+    return headers;
+  }
+
+  #fieldsIn(block: Buffer): Headers {
     this.#block = block;
     this.#at = 0;
+    this.#isTableChanged = false;
     const headers = new Map<string, string>();
     let left = this.#listBytesMax;
     while (this.#at < block.length) {
@@ -152,8 +169,9 @@ export class HpackReader {
     this.#tableBytes += bytes;
   }
 
-  /** Removes the oldest entries until so many bytes fit: section 4.4. */
+  /** Removes the oldest entries until so many bytes fit: section 4.4. Each change of the table includes this. */
   #evict(bytes: number): void {
+    this.#isTableChanged = true;
     let evicted = 0;
     while (this.#tableBytes + bytes > this.#tableBytesMax) {
       const oldest = this.#table[evicted];
@@ -194,6 +212,13 @@ export class HpackReader {
     this.#at += 1;
     return byte;
   }
+}
+
+/** For so few bytes a loop is faster than `Buffer.compare`. */
+function areEqual(some: Uint8Array, others: Uint8Array): boolean {
+  if (some.length !== others.length) return false;
+  for (let at = 0; at < some.length; at++) if (some[at] !== others[at]) return false;
+  return true;
 }
 
 function bytesOf([name, value]: Field): number {
