@@ -5,7 +5,7 @@ import type { Metadata, sendUnaryData, ServerDuplexStream, ServerUnaryCall, Serv
 import { statusOf } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
-import type { Answer, CallContext, Method, StreamMethod } from "../transport/transport.ts";
+import type { Answer, CallContext, Message, Method, StreamMethod } from "../transport/transport.ts";
 import type { Transport, TransportOptions, UnaryContext, UnaryMethod } from "../transport/transport.ts";
 
 type OnEnd = (code: Code) => void;
@@ -120,7 +120,8 @@ function streamHandler({ open }: StreamMethod, onBegin: () => OnEnd) {
       else stream.emit("error", failureOf(status));
       handler?.closed();
     };
-    const send = (message: Uint8Array): boolean => (isOver ? true : stream.write(Buffer.from(message)));
+    const send = (message: Message): boolean =>
+      isOver || stream.write(Buffer.concat(message instanceof Uint8Array ? [message] : message));
     let handler: ReturnType<typeof open> | null = null;
     try {
       handler = open({ send, finish }, contextOf(stream.metadata));
