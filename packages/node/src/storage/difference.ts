@@ -2,7 +2,7 @@
 
 import { log } from "@quorate/core";
 import type { Log, Plain } from "@quorate/core";
-import { encode } from "../codec.ts";
+import { isSame } from "@quorate/core/plain";
 import type { Operation } from "./database.ts";
 import type { Parts, SnapshotParts } from "./layout.ts";
 import { entryKey, HEAD_KEY, seal, SNAPSHOT_KEY } from "./record.ts";
@@ -129,5 +129,5 @@ function isSameSnapshot(before: HeldSnapshot, after: SnapshotParts): boolean {
     if (before.chunks.length !== after.chunks.length) return false;
     if (!before.chunks.every((chunk, at) => chunk === after.chunks[at])) return false;
   }
-  return before.head === after.head || encode(before.head).equals(encode(after.head));
+  return isSame(before.head, after.head);
 }

@@ -20,6 +20,9 @@ import { blankSectors, JournalFault, SECTOR_BYTES } from "./sectors.ts";
 /** The number of sectors in a file: 2 MiB. All writes until it is full reach the database as one transaction. */
 export const SECTORS = 4096;
 
+/** A new file is written in pieces of this size. Linux may cache each as one unit, and goes through all of a unit for a write to it. */
+const CREATED_BYTES = 16 * 1024;
+
 const writeAt = promisify(write);
 const flush = promisify(fdatasync);
 
@@ -33,7 +36,9 @@ export function createFiles(directory: string): void {
   for (const number of [0, 1]) {
     const file = openSync(journalFile(directory, number), "w", 0o600);
     try {
-      for (let written = 0; written < blank.length;) written += writeSync(file, blank, written);
+      for (let written = 0; written < blank.length;) {
+        written += writeSync(file, blank, written, Math.min(CREATED_BYTES, blank.length - written));
+      }
     } finally {
       closeSync(file);
     }

@@ -25,11 +25,13 @@ export function sectorsFor(bytes: number): number {
 /** The sectors of the entry `entry` of the journal `number`. The first one is written at `place`. */
 export function sealEntry(number: number, place: number, entry: number, held: Buffer): Buffer {
   const count = sectorsFor(held.length);
-  const sectors = Buffer.alloc(count * SECTOR_BYTES);
+  // Unlike `Buffer.alloc`, this takes a short entry's memory from Node's pool.
+  const sectors = Buffer.allocUnsafe(count * SECTOR_BYTES).fill(0);
+  const view = viewOf(sectors);
   for (let index = 0; index < count; index++) {
-    const sector = sectors.subarray(index * SECTOR_BYTES, (index + 1) * SECTOR_BYTES);
-    const used = held.copy(sector, HEADER_BYTES, index * HELD_BYTES, (index + 1) * HELD_BYTES);
-    seal(sector, { number, place: place + index, entry, index, count, used });
+    const at = index * SECTOR_BYTES;
+    const used = held.copy(sectors, at + HEADER_BYTES, index * HELD_BYTES, (index + 1) * HELD_BYTES);
+    seal(sectors, view, at, { number, place: place + index, entry, index, count, used });
   }
   return sectors;
 }
@@ -37,9 +39,9 @@ export function sealEntry(number: number, place: number, entry: number, held: Bu
 /** The sectors of a file without a journal: they belong to journal 0. */
 export function blankSectors(count: number): Buffer {
   const sectors = Buffer.alloc(count * SECTOR_BYTES);
+  const view = viewOf(sectors);
   for (let place = 0; place < count; place++) {
-    const sector = sectors.subarray(place * SECTOR_BYTES, (place + 1) * SECTOR_BYTES);
-    seal(sector, { number: 0, place, entry: 0, index: 0, count: 0, used: 0 });
+    seal(sectors, view, place * SECTOR_BYTES, { number: 0, place, entry: 0, index: 0, count: 0, used: 0 });
   }
   return sectors;
 }
@@ -53,14 +55,20 @@ type Header = {
   readonly used: number;
 };
 
-function seal(sector: Buffer, { number, place, entry, index, count, used }: Header): void {
-  sector.writeUInt32LE(number, 4);
-  sector.writeUInt32LE(place, 8);
-  sector.writeUInt32LE(entry, 12);
-  sector.writeUInt32LE(index, 16);
-  sector.writeUInt32LE(count, 20);
-  sector.writeUInt32LE(used, 24);
-  sector.writeUInt32LE(crc32(sector.subarray(4)), 0);
+/** Writes the header of the sector at `at`. */
+function seal(sectors: Buffer, view: DataView, at: number, { number, place, entry, index, count, used }: Header): void {
+  view.setUint32(at + 4, number, true);
+  view.setUint32(at + 8, place, true);
+  view.setUint32(at + 12, entry, true);
+  view.setUint32(at + 16, index, true);
+  view.setUint32(at + 20, count, true);
+  view.setUint32(at + 24, used, true);
+  view.setUint32(at, crc32(restOf(sectors, at)), true);
+}
+
+/** The methods of a buffer take several times as long, above all until V8 has compiled their caller. */
+function viewOf({ buffer, byteOffset, byteLength }: Buffer): DataView {
+  return new DataView(buffer, byteOffset, byteLength);
 }
 
 /** Whether `file` has a valid sector of any journal. Other sectors may be damaged. */
@@ -125,8 +133,7 @@ type Sectors = { readonly view: DataView; readonly count: number };
 
 /** Checks that each sector is unchanged, and at its place. */
 function checkedSectors(file: Buffer): Sectors {
-  // Until V8 has compiled this, the methods of a buffer take several times as long.
-  const view = new DataView(file.buffer, file.byteOffset, file.byteLength);
+  const view = viewOf(file);
   for (let at = 0; at < file.length; at += SECTOR_BYTES) {
     const place = at / SECTOR_BYTES;
     const isWhole = at + SECTOR_BYTES <= file.length;
