@@ -107,34 +107,30 @@ function opOf({ requestRange, requestPut, requestDeleteRange, requestTxn }: Requ
   return fail(REQUEST_ERRORS.emptyOp);
 }
 
-/** Unknown enum values mean version and equal, the defaults. */
+/** Unknown enum values mean version and equal, the defaults. Names each field, since V8 gives each spread object a form of its own. */
 function compareOf(request: CompareRequest): Compare {
-  const { key, rangeEnd } = request;
-  const range = { key: textOf(key), rangeEnd: textOf(rangeEnd) };
+  const key = textOf(request.key);
+  const rangeEnd = textOf(request.rangeEnd);
   const result = COMPARE_RESULTS[request.result] ?? "equal";
+  const ofRevision = (target: "version" | "create" | "mod", given: Int64): Compare => {
+    const revision = numberOf(given);
+    if (revision >= 0) return { key, rangeEnd, target, result, revision };
+    // The store compares with non-negative numbers only. No key's version or revision is below 0 or equal to the greatest number.
+    const holds = result === "greater" || result === "notEqual";
+    return { key, rangeEnd, target, result: holds ? "notEqual" : "equal", revision: Number.MAX_SAFE_INTEGER };
+  };
   switch (request.target) {
     case 1:
-      return { ...range, target: "create", ...revisionComparison(result, numberOf(request.createRevision)) };
+      return ofRevision("create", request.createRevision);
     case 2:
-      return { ...range, target: "mod", ...revisionComparison(result, numberOf(request.modRevision)) };
+      return ofRevision("mod", request.modRevision);
     case 3:
-      return { ...range, target: "value", result, value: textOf(request.value) };
+      return { key, rangeEnd, target: "value", result, value: textOf(request.value) };
     case 4:
-      return { ...range, target: "lease", result, lease: grantableLeaseIdOf(request.lease) };
+      return { key, rangeEnd, target: "lease", result, lease: grantableLeaseIdOf(request.lease) };
     default:
-      return { ...range, target: "version", ...revisionComparison(result, numberOf(request.version)) };
+      return ofRevision("version", request.version);
   }
-}
-
-/** The store compares with non-negative numbers only. A comparison with a negative number has the same result for every key. */
-function revisionComparison(
-  result: Compare["result"],
-  revision: number,
-): { readonly result: Compare["result"]; readonly revision: number } {
-  if (revision >= 0) return { result, revision };
-  const holds = result === "greater" || result === "notEqual";
-  // No key's version or revision is below 0 or equal to the greatest number.
-  return { result: holds ? "notEqual" : "equal", revision: Number.MAX_SAFE_INTEGER };
 }
 
 function keyValueMessage(kv: KeyValue): KeyValueMessage {

@@ -2,7 +2,7 @@
 
 import { byKey, compareBytes, OVERHEAD_BYTES } from "./orders.ts";
 import { endBefore } from "./tree/read.ts";
-import type { Bytes, KeyRange, PutOp, StoreOp } from "./types.ts";
+import type { Bytes, KeyRange, StoreOp } from "./types.ts";
 
 /** The puts of all branches, so more than are carried out. */
 export class OwnPuts {
@@ -11,7 +11,9 @@ export class OwnPuts {
   readonly #bytesBefore: number[] = [0];
 
   constructor(op: StoreOp) {
-    const puts = putsIn(op).toSorted((a, b) => compareBytes(a.key, b.key));
+    const puts = opsIn(op)
+      .filter((inner) => inner.type === "put")
+      .sort((a, b) => compareBytes(a.key, b.key));
     this.#keys = puts.map(({ key }) => key);
     let bytes = 0;
     for (const { key, value } of puts) {
@@ -37,7 +39,9 @@ export class OwnPuts {
   }
 }
 
-function putsIn(op: StoreOp): readonly PutOp[] {
-  if (op.type === "txn") return [...op.success, ...op.failure].flatMap(putsIn);
-  return op.type === "put" ? [op] : [];
+/** The operations of all branches, also of nested transactions, added to `found`. `flatMap` would take several times as long. */
+export function opsIn(op: StoreOp, found: StoreOp[] = []): readonly StoreOp[] {
+  if (op.type !== "txn") found.push(op);
+  else for (const ops of [op.success, op.failure]) for (const inner of ops) opsIn(inner, found);
+  return found;
 }

@@ -3,7 +3,7 @@
 import { UNFINISHED_MAX } from "./deletions.ts";
 import { keyOf } from "./keys.ts";
 import { byKey, byVersion, OVERHEAD_BYTES } from "./orders.ts";
-import { OwnPuts } from "./own-puts.ts";
+import { opsIn, OwnPuts } from "./own-puts.ts";
 import { isFiltered, isLimitedFirst, needsValue, orderOf, wantsAll } from "./range-order.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
@@ -48,17 +48,14 @@ export function reachOf(state: StoreState, op: StoreOp): number {
 
 /** How much of its own puts a transaction reads, each as often as it does. */
 function ownBytesRead(op: StoreOp): number {
-  const reads = readsIn(op).filter(({ countOnly, revision }) => !countOnly && revision <= 0);
+  const reads = opsIn(op)
+    .filter((inner) => inner.type === "range")
+    .filter(({ countOnly, revision }) => !countOnly && revision <= 0);
   if (reads.length === 0) return 0;
   const own = new OwnPuts(op);
   return reads.reduce((sum, read) => {
     return sum + Math.min(own.within(read).bytes, read.limit > 0 ? read.limit * ENTRY_BYTES_MAX : Infinity);
   }, 0);
-}
-
-function readsIn(op: StoreOp): readonly RangeOp[] {
-  if (op.type === "txn") return [...op.success, ...op.failure].flatMap(readsIn);
-  return op.type === "range" ? [op] : [];
 }
 
 /** The most that it can be in any store, with the default of `--max-request-bytes`. */

@@ -45,19 +45,27 @@ export function* versionsIn(state: StoreState, range: KeyRange, revision: number
   let past = pasts.next();
   for (const kv of eachKeyNow(state, range)) {
     for (; past.done !== true && past.value.kv.key <= kv.key; past = pasts.next()) yield past.value;
-    yield { kv, until: Infinity };
+    yield endless(kv);
   }
   for (; past.done !== true; past = pasts.next()) yield past.value;
+}
+
+/**
+ * A current version. Its fields have another order than those of past ones. V8 would otherwise give both the same form, and keep
+ * the end of each past version as a number that takes memory of its own.
+ */
+function endless(kv: KeyValue): Past {
+  return { until: Infinity, kv };
 }
 
 function* currentIn(state: StoreState, range: KeyRange): Generator<Past, void> {
   if (range.rangeEnd === "") {
     // Most conditions of transactions read a single key.
     const kv = keyOf(state, range.key);
-    if (kv !== null) yield { kv, until: Infinity };
+    if (kv !== null) yield endless(kv);
     return;
   }
-  for (const kv of eachKeyNow(state, range)) yield { kv, until: Infinity };
+  for (const kv of eachKeyNow(state, range)) yield endless(kv);
 }
 
 /** The current keys of a range, in order. */
@@ -72,7 +80,7 @@ export function* eachKeyNow(state: StoreState, range: KeyRange): Generator<KeyVa
 export function* versionsBackwards(state: StoreState, { key, rangeEnd }: KeyRange): Generator<Past, void> {
   for (const kv of entriesBefore(byKey, state.current, rangeEnd === "\0" ? null : rangeEnd)) {
     if (kv.key < key) return;
-    yield { kv, until: Infinity };
+    yield endless(kv);
   }
 }
 
