@@ -34,7 +34,10 @@ const SCRIPT = {
   lineLimit: LINE_MAX,
   // Node has no stable way for a script to import modules. `require` loads them too.
   supported: { "dynamic-import": false },
-  banner: { js: "(function (require, module, exports, placeOf) {" },
+  // Node has getters for these globals, which V8 would call at each use.
+  banner: {
+    js: "(function (require, module, exports, placeOf) { const { Buffer, performance, process } = globalThis;",
+  },
   footer: { js: "})" },
 };
 

@@ -85,9 +85,9 @@ export function voterUnary<Request extends object, Response extends object>(
   name: Name,
   handle: Handle<Request, Response>,
 ): NamedMethod {
-  return unary<Request, Response>(member, name, async (request, size, context) => {
+  return unary<Request, Response>(member, name, (request, size, context) => {
     demandVoter(member);
-    return await handle(request, size, context);
+    return handle(request, size, context);
   });
 }
 

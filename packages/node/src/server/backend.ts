@@ -126,7 +126,8 @@ export interface Backend {
 
 /** A key or a value in gRPC's form, as text. */
 export function bytesOf(buffer: Uint8Array): Bytes {
-  return Buffer.from(buffer.buffer, buffer.byteOffset, buffer.byteLength).toString("latin1");
+  const bytes = buffer instanceof Buffer ? buffer : Buffer.from(buffer.buffer, buffer.byteOffset, buffer.byteLength);
+  return bytes.toString("latin1");
 }
 
 /** The reverse of `bytesOf`. */

@@ -94,7 +94,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #view: ProtocolView;
   /** Of the last view that had a leader. */
   #lastLed: Pick<ProtocolView, "leader" | "term"> | null = null;
-  #onReady = (): void => undefined;
+  /** Null once it was called: Node is slow to resolve a promise a second time. */
+  #onReady: (() => void) | null = null;
 
   constructor({ durable, ...options }: ReplicationOptions<S>) {
     this.#options = options;
@@ -406,11 +407,11 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   /** Otherwise callers that wait for this member to be ready would wait forever. */
   #fail(error: unknown): void {
     this.#options.listener.onFailure(error);
-    this.#onReady();
+    this.#becomeReady();
   }
 
   stop(): void {
-    this.#onReady();
+    this.#becomeReady();
     if (!this.#shell.isHung) {
       const { commitIndex } = this.#view;
       // A write in progress has an earlier commit index, and this one follows it. Otherwise only the index is written.
@@ -570,8 +571,13 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // The last entries may be the protocol's own, which never count as applied.
     const done = this.#applier.isBehind ? this.applied : this.#view.commitIndex;
     this.#overload.look(this.#options.clock.now(), stateOf(this.#shell.state), done, this.#view.lastIndex);
-    if (this.applied >= this.#options.storage.committed || !this.#applier.isBehind) this.#onReady();
+    if (this.applied >= this.#options.storage.committed || !this.#applier.isBehind) this.#becomeReady();
     this.#options.listener.onTurn(this.#view, hasNews);
+  }
+
+  #becomeReady(): void {
+    this.#onReady?.();
+    this.#onReady = null;
   }
 }
 

@@ -94,7 +94,7 @@ export const once: StateMachine<Once> = {
     if (command.type === "sessionOpen") return onOpen(state, command, index);
     if (command.type === "sessionRequest") return onRequest(state, command, index);
     const { state: machine, result } = storeMachine.apply(state.machine, command, index);
-    return { state: machine === state.machine ? state : { ...state, machine }, result: { result, applied: command } };
+    return { state: withStore(state, machine), result: { result, applied: command } };
   },
 
   toChunks(state) {
@@ -121,6 +121,12 @@ export const once: StateMachine<Once> = {
     return { lineage, room, bytes: bytesOf(state.sessions), ...state };
   },
 };
+
+/** Names each field, since V8 is slow to spread the state. */
+function withStore(state: OnceState, machine: StoreState): Required<OnceState> {
+  if (machine === state.machine) return state;
+  return { lineage: state.lineage, room: state.room, bytes: state.bytes, sessions: state.sessions, machine };
+}
 
 /** The session's name is the index of this command. */
 function onOpen(before: OnceState, { nonce, limits }: SessionOpen, index: number): Application<Once> {

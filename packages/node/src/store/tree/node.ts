@@ -10,6 +10,7 @@
  */
 
 import { InvariantViolation } from "@quorate/core";
+import { isDecoded } from "../../codec.ts";
 import type { Fields, Form } from "../../codec.ts";
 import { Page } from "../../pages/page.ts";
 import type { Part, Parts, Runs } from "../../pages/page.ts";
@@ -67,13 +68,20 @@ export function itemAt<T>(items: readonly T[], at: number): T {
   return item;
 }
 
+/** The same as `runs.flat`, which takes twenty times as long. */
+export function entriesIn<T>(runs: Runs<T>): readonly T[] {
+  const entries: T[] = [];
+  for (const run of runs) for (const entry of run) entries.push(entry);
+  return entries;
+}
+
 /** The runs of a leaf without decoding any. */
 export function partsIn<T, K>(leaf: Leaf<T, K>): Parts<T> {
   return leaf instanceof Page ? (leaf as Page<T, K>).parts : leaf.runs;
 }
 
 export function entryAt<T>(run: Part<T>, position: number): T {
-  const entry = run.at(position);
+  const entry = isDecoded(run) ? run[position] : run.at(position);
   if (entry === undefined) throw new InvariantViolation(`a run has ${run.length} entries, none of them at ${position}`);
   return entry;
 }
@@ -172,7 +180,7 @@ export function isSmall<T, K>(node: Tree<T, K>): boolean {
 export function merged<T, K>(order: Order<T, K>, left: Tree<T, K>, right: Tree<T, K>): Tree<T, K> | null {
   if ("runs" in left && "runs" in right) {
     if (!hasRoom(left.count + right.count, left.bytes + right.bytes)) return null;
-    return itemAt(packAfter(order, [left, right], [...left.runs, ...right.runs].flat()), 0);
+    return itemAt(packAfter(order, [left, right], entriesIn([...left.runs, ...right.runs])), 0);
   }
   if ("runs" in left || "runs" in right) throw new InvariantViolation("neighbours in a tree are of one level");
   const children = [...left.children, ...right.children];

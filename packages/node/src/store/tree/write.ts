@@ -1,7 +1,7 @@
 /** Changes a tree. The result is a new tree, which shares all nodes with the old one except for one path. */
 
 import { halvesAfter, withEntry } from "./encoded-runs.ts";
-import { CHILDREN_MAX, EMPTY, entryAt, firstKey, innerOf, isSmall, isWithinLimits, itemAt } from "./node.ts";
+import { CHILDREN_MAX, EMPTY, entriesIn, entryAt, firstKey, innerOf, isSmall, isWithinLimits, itemAt } from "./node.ts";
 import { leafAfter, leafOf, merged, pack, packAfter, partsIn, RUN_MAX } from "./node.ts";
 import type { Inner, Leaf, Order, Tree } from "./node.ts";
 import { partAt, runsOf } from "../../pages/page.ts";
@@ -65,7 +65,7 @@ function putInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, entry: T, key: K)
   if (isWithinLimits(after)) return [leafAfter(leaf, after)];
   // A tree that grows at its end should have full leaves.
   if (at === parts.length - 1 && position === run.length) return [leaf, ...pack(order, [entry])];
-  return halvesAfter(order, leaf, after) ?? packAfter(order, [leaf], runsOf(after.parts).flat());
+  return halvesAfter(order, leaf, after) ?? packAfter(order, [leaf], entriesIn(runsOf(after.parts)));
 }
 
 /** The list with `more` after the place `at`, if it is defined. */
