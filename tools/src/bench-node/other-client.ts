@@ -57,6 +57,8 @@ async function measure(endpoint: string): Promise<void> {
   process.once("message", () => {
     isOver = true;
   });
+  // The benchmark may end without a word.
+  process.once("disconnect", () => process.exit());
   process.send?.("ready");
   while (!isOver) {
     const called = performance.now();
