@@ -14,6 +14,7 @@ import { MEMBER_FAULTS } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
 import type { Gateway, Http1Server } from "../gateway/index.ts";
+import { Closings } from "./closings.ts";
 import { timeoutMsOf } from "./deadline.ts";
 import type { Exchange, Work } from "./exchange.ts";
 import { onFirstBytes } from "./first-bytes.ts";
@@ -76,6 +77,7 @@ class GrpcServer implements Transport {
   readonly #sockets = new Set<Socket>();
   readonly #connections = new Set<Pick<Connection, "close" | "destroy">>();
   readonly #reading = new SlicedReading();
+  readonly #closings = new Closings();
   readonly #streams = new Set<StreamCall>();
   #gateway: Promise<LoadedGateway> | null = null;
   #isClosing = false;
@@ -173,6 +175,7 @@ class GrpcServer implements Transport {
       connectionWindowBytes: CONNECTION_WINDOW_BYTES,
       headerBytesMax: HEADER_BYTES_MAX,
       reading: this.#reading,
+      closings: this.#closings,
       onStream: (stream, headers) => this.#onStream(connection, stream, headers),
       onClose: () => this.#connections.delete(connection),
     });

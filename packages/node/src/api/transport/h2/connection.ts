@@ -21,6 +21,7 @@ import type { Headers } from "./hpack.ts";
 import { HpackError } from "./hpack-error.ts";
 import { Output } from "./output.ts";
 import { PingLimit } from "./pings.ts";
+import type { Closings } from "../closings.ts";
 import type { SlicedReading } from "../sliced-reading.ts";
 import { Stream } from "./stream.ts";
 import type { StreamHost } from "./stream.ts";
@@ -33,6 +34,7 @@ export type ConnectionOptions = {
   readonly headerBytesMax: number;
   /** Shared by all connections. */
   readonly reading: SlicedReading;
+  readonly closings: Closings;
   /** A request has begun. The listener must be set before this returns. */
   readonly onStream: (stream: Stream, headers: Headers) => void;
   readonly onClose: () => void;
@@ -85,8 +87,10 @@ export class Connection implements StreamHost {
     this.#receiveWindow = options.connectionWindowBytes;
     socket.setNoDelay(true);
     options.reading.read(socket, { onPiece: (piece) => this.#onBytes(piece), isFull: () => this.#output.isUnread });
-    socket.on("end", () => this.destroy());
-    socket.on("close", () => this.#onClosed());
+    // Node would otherwise close the socket as soon as the client has.
+    socket.allowHalfOpen = true;
+    socket.on("end", () => this.#onLeft());
+    socket.on("close", () => this.#onLeft());
     // A broken connection closes its streams, and each of them tells its listener.
     socket.on("error", () => undefined);
     this.#greet();
@@ -194,6 +198,12 @@ export class Connection implements StreamHost {
     const timer = setTimeout(() => this.#socket.destroy(), FAREWELL_MS).unref();
     this.#socket.once("close", () => clearTimeout(timer));
     this.#onClosed();
+  }
+
+  #onLeft(): void {
+    if (this.#isClosed) return;
+    this.#output.close();
+    this.#options.closings.add(() => this.destroy());
   }
 
   #onClosed(): void {
