@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { MemberStatus } from "../server/backend.ts";
 import { createMetrics } from "./metrics.ts";
@@ -195,6 +196,27 @@ test("calls and bytes count once, however often they are read", async () => {
     const counts = await lines(made, "grpc_server_handled", "etcd_network_client_grpc_sent");
     expect(counts.map((line) => Number(line.split(" ").at(-1)))).toEqual([total, total, total]);
   }
+});
+
+test("the longest turn may be the one in which the metrics are read", async () => {
+  const made = metrics();
+  const watches = () => ({ streams: 0, watchers: 0, slow: 0 });
+  const store = () => ({ keys: 0, revision: 1, compacted: 0 });
+  made.watch({
+    memberId: "a",
+    status: () => status,
+    pending: () => 0,
+    lastIndex: () => 0,
+    store,
+    peers: () => [],
+    watches,
+  });
+  const longest = async () => Number((await lines(made, "quorate_longest_turn_seconds"))[0]?.split(" ")[1]);
+  await sleep(20);
+  await longest();
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
+  await sleep(20);
+  expect(await longest()).toBeGreaterThan(0.29);
 });
 
 test("the process is measured as well", async () => {

@@ -3,7 +3,6 @@
  * metrics.go of its packages, github etcd-io/etcd); the others are `quorate_...`.
  */
 
-import { monitorEventLoopDelay } from "node:perf_hooks";
 import { collectDefaultMetrics, Counter, exponentialBuckets, Gauge, Histogram, Registry } from "prom-client";
 import type { MemberStatus } from "../server/backend.ts";
 import type { ClientCommand, MemberId, StoreCommand } from "../store/types.ts";
@@ -218,15 +217,21 @@ function watchStatus(
 }
 
 /** No other work is done during a turn of the event loop, so a long one delays heartbeats and clients. */
+/** Node's `monitorEventLoopDelay` does not suit this: it leaves out the turn in which it is reset, and so each one with a scrape. */
 function watchTurns(registry: Registry): void {
-  const delays = monitorEventLoopDelay({ resolution: TURN_RESOLUTION_MS });
-  delays.enable();
+  let last = performance.now();
+  let longestMs = 0;
+  setInterval(() => {
+    const now = performance.now();
+    // The delay of a timer is the length of the turn before it, plus the timer's resolution.
+    longestMs = Math.max(longestMs, now - last - TURN_RESOLUTION_MS);
+    last = now;
+  }, TURN_RESOLUTION_MS).unref();
   const help = "The longest turn of the event loop since these metrics were last read.";
   looked(registry, "quorate_longest_turn_seconds", help, () => {
-    // The delay of a timer is the length of the turn before it, plus the timer's resolution.
-    const longestMs = Math.max(0, delays.max / 1e6 - TURN_RESOLUTION_MS);
-    delays.reset();
-    return longestMs / 1000;
+    const seconds = longestMs / 1000;
+    longestMs = 0;
+    return seconds;
   });
 }
 
