@@ -5,6 +5,7 @@ import { IncomingMessage } from "node:http";
 import { connect } from "node:net";
 import type { Socket } from "node:net";
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { getDefaultHighWaterMark } from "node:stream";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../testing/serve.ts";
 import type { Served } from "../testing/serve.ts";
@@ -60,6 +61,14 @@ test("a client that leaves takes all its requests with it", async () => {
   await reconnect();
   client.write(range + range + range);
   await expect.poll(statuses).toEqual(["200", "200", "200"]);
+});
+
+test("a client's end is noticed while the body of its next request is not taken", async () => {
+  client.write(watch);
+  await expect.poll(() => served.watches().watchers).toBe(1);
+  // With its last part, more of it waits than Node's server keeps before it pauses.
+  client.end(requestOf("/v3/kv/put", " ".repeat(getDefaultHighWaterMark(false) + 1_000)).slice(0, -10));
+  await expect.poll(() => served.watches().watchers).toBe(0);
 });
 
 test("a request does not begin if its client leaves while it waits for its turn", () => {

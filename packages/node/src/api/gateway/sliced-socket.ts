@@ -49,7 +49,10 @@ export class SlicedSocket extends Duplex {
       work();
       setImmediate(() => {
         this.#deferred -= 1;
-        if (this.#deferred === 0 && this.#socket.readableEnded) this.push(null);
+        if (this.#deferred > 0 || !this.#socket.readableEnded) return;
+        this.push(null);
+        // This emits the end even if the server has paused, which it may have for as long as a watch lasts.
+        this.read(0);
       });
     });
   }
