@@ -127,6 +127,8 @@ class GrpcServer implements Transport {
     server.on("secureConnection", (socket: TLSSocket) => this.#onSocket(socket));
     server.on("tlsClientError", (error: Error, socket: TLSSocket) => {
       this.#options.onTurnedAway(socket.remoteAddress ?? "unknown", `TLS handshake failed: ${error.message}`);
+      // After a timeout, Node leaves it open.
+      socket.destroy();
     });
     return server;
   }

@@ -2,9 +2,10 @@
 
 import { once } from "node:events";
 import { connect } from "node:http2";
-import { connect as connectSocket } from "node:net";
+import { connect as connectSocket, Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
-import { afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
+import { TLSSocket } from "node:tls";
+import { afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { tlsOf, makeCa, makePair } from "../../security/fixture.ts";
 import type { Pair } from "../../security/fixture.ts";
 import type { TlsIdentity } from "../../security/tls.ts";
@@ -79,6 +80,25 @@ test("a client that never begins its handshake does not keep the member from sto
   await transport.close(0);
   await gone;
   expect(turnedAway).toEqual([]);
+});
+
+test("a handshake that takes too long ends its connection", async () => {
+  const transport = await open({});
+  // Node's limit is two minutes.
+  const shortened = vi.spyOn(TLSSocket.prototype, "setTimeout").mockImplementation(function (
+    this: TLSSocket,
+    _,
+    onTimeout,
+  ) {
+    return Socket.prototype.setTimeout.call(this, 50, onTimeout) as TLSSocket;
+  });
+  onTestFinished(() => shortened.mockRestore());
+  const stalled = connectSocket(transport.addresses[0]?.port ?? 0, "127.0.0.1");
+  // The beginning of a hello.
+  stalled.resume().write(Buffer.from("1603010200", "hex"));
+  await once(stalled, "close");
+  expect(turnedAway).toEqual(["127.0.0.1 TLS handshake failed: TLS handshake timeout"]);
+  await transport.close(0);
 });
 
 /** Clients that the server has accepted. All of them then send something that is not TLS, which its handshake notices at once. */
