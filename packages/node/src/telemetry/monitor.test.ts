@@ -1,5 +1,7 @@
+import { connect } from "node:net";
+import { text } from "node:stream/consumers";
 import { Registry } from "prom-client";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { TestBackend } from "../api/testing/backend.ts";
 import { healthSourceOf } from "./health.ts";
 import type { HealthSource } from "./health.ts";
@@ -29,6 +31,24 @@ test("metrics come in Prometheus's form", async () => {
   expect(response.status).toBe(200);
   expect(response.headers.get("content-type")).toMatch(/^text\/plain; version=0\.0\.4/);
   expect(await response.text()).toContain("\nquorate_build_info{");
+});
+
+/** Sends the requests without waiting for answers, and returns how many of them have succeeded. */
+async function pipelined(path: string, count: number): Promise<number> {
+  const client = connect(opened[0]?.addresses[0]?.port ?? 0, "127.0.0.1");
+  const request = `GET ${path} HTTP/1.1\r\nHost: member\r\n`;
+  client.write(`${request}\r\n`.repeat(count - 1) + `${request}Connection: close\r\n\r\n`);
+  return (await text(client)).split("HTTP/1.1 200").length - 1;
+}
+
+test("requests that come together share one reading of the metrics, and later ones get a new one", async () => {
+  const registry = new Registry();
+  const read = vi.spyOn(registry, "metrics");
+  opened.push(await openMonitor({ listen: [{ host: "127.0.0.1", port: 0 }], registry, health: well, apiVersion: "1" }));
+  for (const readings of [1, 2]) {
+    expect(await pipelined("/metrics", 20)).toBe(20);
+    expect(read).toHaveBeenCalledTimes(readings);
+  }
 });
 
 test.each<readonly [string, Partial<HealthSource>, string, object]>([

@@ -3,6 +3,7 @@
 import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import { setImmediate as turn } from "node:timers/promises";
 import { errorText } from "@quorate/core/words";
 import type { Registry } from "prom-client";
 import { hostToListenOn } from "../config/urls.ts";
@@ -19,12 +20,15 @@ export type MonitorOptions = ProbeOptions & {
 
 export type Monitor = { readonly addresses: readonly Address[]; close(): Promise<void> };
 
+type Sources = ProbeOptions & { readonly scrape: () => Promise<Answer> };
+
 const CONNECTIONS_MAX = 256;
 const REQUEST_MS = 10_000;
 const TEXT = "text/plain; charset=utf-8";
 
 /** @throws Error (by rejection) if it can't listen on an address; then nothing listens */
 export async function openMonitor(options: MonitorOptions): Promise<Monitor> {
+  const sources = { ...options, scrape: sharedScrape(options.registry) };
   const servers: Server[] = [];
   const close = async (): Promise<void> => {
     await Promise.all(servers.map(closeServer));
@@ -33,7 +37,7 @@ export async function openMonitor(options: MonitorOptions): Promise<Monitor> {
   try {
     for (const { host, port } of options.listen) {
       const server = createServer({ requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS }, (request, response) => {
-        void respond(options, request, response);
+        void respond(sources, request, response);
       });
       server.maxConnections = CONNECTIONS_MAX;
       const { port: bound } = await listen(server, host, port);
@@ -45,6 +49,17 @@ export async function openMonitor(options: MonitorOptions): Promise<Monitor> {
     throw error;
   }
   return { addresses, close };
+}
+
+/** A scrape takes some milliseconds, so all requests of one turn share one. It begins after them, so that none gets old figures. */
+function sharedScrape(registry: Registry): () => Promise<Answer> {
+  let next: Promise<Answer> | null = null;
+  const scrape = async (): Promise<Answer> => {
+    await turn();
+    next = null;
+    return { status: 200, type: registry.contentType, body: await registry.metrics() };
+  };
+  return () => (next ??= scrape());
 }
 
 function listen(server: Server, host: string, port: number): Promise<AddressInfo> {
@@ -67,8 +82,8 @@ function closeServer(server: Server): Promise<void> {
   });
 }
 
-async function respond(options: MonitorOptions, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const { status, type, body } = await answerTo(options, request).catch((error: unknown): Answer => ({
+async function respond(sources: Sources, request: IncomingMessage, response: ServerResponse): Promise<void> {
+  const { status, type, body } = await answerTo(sources, request).catch((error: unknown): Answer => ({
     status: 500,
     type: TEXT,
     body: `${errorText(error)}\n`,
@@ -77,17 +92,17 @@ async function respond(options: MonitorOptions, request: IncomingMessage, respon
   response.end(request.method === "HEAD" ? undefined : body);
 }
 
-async function answerTo(options: MonitorOptions, request: IncomingMessage): Promise<Answer> {
+async function answerTo(sources: Sources, request: IncomingMessage): Promise<Answer> {
   if (request.method !== "GET" && request.method !== "HEAD")
     return { status: 405, type: TEXT, body: "Method Not Allowed\n" };
   const [path = "", search = ""] = (request.url ?? "/").split("?", 2);
-  const probed = answerToProbe(options, path, search);
+  const probed = answerToProbe(sources, path, search);
   if (probed !== null) return await probed;
   switch (path) {
     case "/metrics":
-      return { status: 200, type: options.registry.contentType, body: await options.registry.metrics() };
+      return await sources.scrape();
     case "/readyz":
-      return await ready(options, questionOf(search));
+      return await ready(sources, questionOf(search));
     case "/livez":
       return { status: 200, type: TEXT, body: "ok\n" };
     default:
@@ -95,7 +110,7 @@ async function answerTo(options: MonitorOptions, request: IncomingMessage): Prom
   }
 }
 
-async function ready({ health: source }: MonitorOptions, question: HealthQuestion): Promise<Answer> {
+async function ready({ health: source }: ProbeOptions, question: HealthQuestion): Promise<Answer> {
   const found = await readinessOf(source, question);
   return found.isHealthy
     ? { status: 200, type: TEXT, body: "ok\n" }
