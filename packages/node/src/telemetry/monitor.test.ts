@@ -1,7 +1,8 @@
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
+import { setImmediate as turn } from "node:timers/promises";
 import { Registry } from "prom-client";
-import { afterEach, expect, test, vi } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { TestBackend } from "../api/testing/backend.ts";
 import { healthSourceOf } from "./health.ts";
 import type { HealthSource } from "./health.ts";
@@ -49,6 +50,22 @@ test("requests that come together share one reading of the metrics, and later on
     expect(await pipelined("/metrics", 20)).toBe(20);
     expect(read).toHaveBeenCalledTimes(readings);
   }
+});
+
+test("a burst of requests is read over several turns", async () => {
+  let asked = 0;
+  await open({ hasLeader: () => ++asked > 0 });
+  // Each look at the clock finds the slice over.
+  let now = 0;
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 20));
+  onTestFinished(() => clock.mockRestore());
+  const answered = pipelined("/health", 1_200);
+  while (asked < 1_200) {
+    const before = asked;
+    await turn();
+    expect(asked - before).toBeLessThan(1_000);
+  }
+  expect(await answered).toBe(1_200);
 });
 
 test.each<readonly [string, Partial<HealthSource>, string, object]>([

@@ -2,10 +2,12 @@
 
 import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
 import { errorText } from "@quorate/core/words";
 import type { Registry } from "prom-client";
+import { SlicedSocket } from "../api/gateway/sliced-socket.ts";
+import { SlicedReading } from "../api/transport/sliced-reading.ts";
 import { hostToListenOn } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
 import { readinessOf } from "./health.ts";
@@ -29,6 +31,7 @@ const TEXT = "text/plain; charset=utf-8";
 /** @throws Error (by rejection) if it can't listen on an address; then nothing listens */
 export async function openMonitor(options: MonitorOptions): Promise<Monitor> {
   const sources = { ...options, scrape: sharedScrape(options.registry) };
+  const reading = new SlicedReading();
   const servers: Server[] = [];
   const close = async (): Promise<void> => {
     await Promise.all(servers.map(closeServer));
@@ -40,6 +43,7 @@ export async function openMonitor(options: MonitorOptions): Promise<Monitor> {
         void respond(sources, request, response);
       });
       server.maxConnections = CONNECTIONS_MAX;
+      readInSlices(server, reading);
       const { port: bound } = await listen(server, host, port);
       servers.push(server);
       addresses.push({ host, port: bound });
@@ -49,6 +53,16 @@ export async function openMonitor(options: MonitorOptions): Promise<Monitor> {
     throw error;
   }
   return { addresses, close };
+}
+
+/** Otherwise Node would parse the pipelined requests of all clients in one turn. The server keeps its limits and timeouts. */
+function readInSlices(server: Server, reading: SlicedReading): void {
+  const parsers = server.listeners("connection");
+  server.removeAllListeners("connection").on("connection", (socket: Socket) => {
+    socket.on("error", () => undefined);
+    const sliced = new SlicedSocket(socket, reading);
+    for (const parse of parsers) parse.call(server, sliced);
+  });
 }
 
 /** A scrape takes some milliseconds, so all requests of one turn share one. It begins after them, so that none gets old figures. */
