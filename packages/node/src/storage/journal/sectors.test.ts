@@ -1,7 +1,7 @@
 /** Whatever happens to a journal's file, reading it gives the written data or an error. */
 
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import {
   blankSectors,
   holdsJournal,
@@ -134,3 +134,10 @@ describe("a journal's file", () => {
 function copySector(from: Buffer, to: Buffer, source: number, target: number): void {
   from.copy(to, target * SECTOR_BYTES, source * SECTOR_BYTES, (source + 1) * SECTOR_BYTES);
 }
+
+test("nothing else of the member's memory gets into a sector", () => {
+  const used = vi.spyOn(Buffer, "allocUnsafe").mockImplementation((bytes) => Buffer.alloc(bytes, 0xff));
+  const sector = sealEntry(1, 0, 1, Buffer.from("a"));
+  used.mockRestore();
+  expect(sector.subarray(-483)).toEqual(Buffer.alloc(483));
+});
