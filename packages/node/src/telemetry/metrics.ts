@@ -216,8 +216,10 @@ function watchStatus(
   id.set({ server_id: memberId }, 1);
 }
 
-/** No other work is done during a turn of the event loop, so a long one delays heartbeats and clients. */
-/** Node's `monitorEventLoopDelay` does not suit this: it leaves out the turn in which it is reset, and so each one with a scrape. */
+/**
+ * No other work is done during a turn of the event loop, so a long one delays heartbeats and clients. Node's `monitorEventLoopDelay`
+ * leaves out the turn in which it is reset, and so would miss each one with a scrape.
+ */
 function watchTurns(registry: Registry): void {
   let last = performance.now();
   let longestMs = 0;

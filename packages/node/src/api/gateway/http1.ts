@@ -10,10 +10,10 @@ import { QUEUE_BYTES_MAX } from "../transport/h2/stream.ts";
 import type { StreamListener } from "../transport/h2/stream.ts";
 import { SILENCE_MS } from "../transport/keepalive.ts";
 import { hasShare, LONG_BYTES, onLongSent } from "../transport/sending-share.ts";
-import type { SlicedReading } from "../transport/sliced-reading.ts";
+import type { SlicedReading } from "../../sockets/sliced-reading.ts";
 import type { HeaderFields, WebRequest } from "../transport/web-request.ts";
 import { answer, errorAnswer } from "./answers.ts";
-import { SlicedSocket } from "./sliced-socket.ts";
+import { SlicedSocket } from "../../sockets/sliced-socket.ts";
 
 /** The time for a client to send a request's headers. */
 const HEADERS_MS = 60_000;

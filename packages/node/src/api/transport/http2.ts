@@ -23,7 +23,7 @@ import { Handshakes } from "./handshakes.ts";
 import { Connection } from "./h2/connection.ts";
 import { ERROR } from "./h2/framing.ts";
 import type { Headers } from "./h2/hpack.ts";
-import { SlicedReading } from "./sliced-reading.ts";
+import { SlicedReading } from "../../sockets/sliced-reading.ts";
 import type { Stream } from "./h2/stream.ts";
 import { Http2Request } from "./http2-request.ts";
 import { supervise } from "./keepalive.ts";

@@ -16,7 +16,7 @@ import { UNLIMITED_ROOM } from "../../testing/unlimited.ts";
 import { Connection } from "./connection.ts";
 import { ERROR, FLAG, PREFACE, SETTING, TYPE, frameOf, numberFrame, settingsFrame, writeHead } from "./framing.ts";
 import { data, fieldsOf, headers, RawClient, requestBlock } from "./raw-client.ts";
-import { SlicedReading } from "../sliced-reading.ts";
+import { SlicedReading } from "../../../sockets/sliced-reading.ts";
 
 const ECHO = "/test/Echo";
 const LATER = "/test/Later";

@@ -22,7 +22,7 @@ import { HpackError } from "./hpack-error.ts";
 import { Output } from "./output.ts";
 import { PingLimit } from "./pings.ts";
 import type { Closings } from "../closings.ts";
-import type { SlicedReading } from "../sliced-reading.ts";
+import type { SlicedReading } from "../../../sockets/sliced-reading.ts";
 import { Stream } from "./stream.ts";
 import type { StreamHost } from "./stream.ts";
 

@@ -1,6 +1,6 @@
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
-import type { SlicedReading } from "../transport/sliced-reading.ts";
+import type { SlicedReading } from "./sliced-reading.ts";
 
 /** Node's parser gets so many bytes at a time: a few hundred requests at most, or a few thousand chunks of a body. */
 const PART_BYTES = 16 * 1024;

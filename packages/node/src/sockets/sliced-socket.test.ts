@@ -3,7 +3,7 @@ import { connect, createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { SlicedReading } from "../transport/sliced-reading.ts";
+import { SlicedReading } from "./sliced-reading.ts";
 import { SlicedSocket } from "./sliced-socket.ts";
 
 const PART_BYTES = 16 * 1024;
