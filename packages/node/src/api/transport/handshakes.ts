@@ -5,8 +5,8 @@ import { setImmediate as turn } from "node:timers/promises";
 const HANDSHAKES_A_TURN = 2;
 
 /**
- * Lets a few clients begin their TLS handshakes in each turn of the event loop. Node would do those of all clients whose first
- * bytes have come, and after a break in the network these may be thousands.
+ * Lets a few clients begin their TLS handshakes in each turn of the event loop. Node would do those of all clients whose
+ * hellos have come, and after a break in the network these may be thousands.
  */
 export class Handshakes {
   readonly #begin: (socket: Socket) => void;
@@ -17,7 +17,7 @@ export class Handshakes {
     this.#begin = begin;
   }
 
-  /** Call it when the client's first bytes have come. A socket that closes loses its place. */
+  /** Call it when the client's hello has come. A socket that closes loses its place. */
   add(socket: Socket): void {
     this.#waiting.add(socket);
     socket.once("close", () => this.#waiting.delete(socket));

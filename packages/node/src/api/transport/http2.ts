@@ -17,7 +17,7 @@ import type { Gateway, Http1Server } from "../gateway/index.ts";
 import { Closings } from "./closings.ts";
 import { timeoutMsOf } from "./deadline.ts";
 import type { Exchange, Work } from "./exchange.ts";
-import { onFirstBytes } from "./first-bytes.ts";
+import { onFirstBytes, onHello } from "./first-bytes.ts";
 import { GrpcExchange } from "./grpc-exchange.ts";
 import { Handshakes } from "./handshakes.ts";
 import { Connection } from "./h2/connection.ts";
@@ -93,7 +93,7 @@ class GrpcServer implements Transport {
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));
       if (this.#tlsServer === null) this.#onSocket(socket);
-      else onFirstBytes(socket, () => this.#handshakes.add(socket));
+      else onHello(socket, () => this.#handshakes.add(socket));
     });
     server.listen(port, hostToListenOn(host));
     await once(server, "listening");

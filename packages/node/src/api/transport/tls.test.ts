@@ -94,26 +94,34 @@ test("a handshake that takes too long ends its connection", async () => {
   });
   onTestFinished(() => shortened.mockRestore());
   const stalled = connectSocket(transport.addresses[0]?.port ?? 0, "127.0.0.1");
-  // The beginning of a hello.
-  stalled.resume().write(Buffer.from("1603010200", "hex"));
+  // A whole record with the beginning of a hello.
+  stalled.resume().write(Buffer.from("160301000401000200", "hex"));
   await once(stalled, "close");
   expect(turnedAway).toEqual(["127.0.0.1 TLS handshake failed: TLS handshake timeout"]);
   await transport.close(0);
 });
 
-/** Clients that the server has accepted. All of them then send something that is not TLS, which its handshake notices at once. */
-async function crowdAt(transport: Transport, count: number): Promise<void> {
+/**
+ * Clients that the server has accepted, with what they send `early`. All of them then send something that is not TLS, which its
+ * handshake notices at once.
+ */
+async function crowdAt(transport: Transport, count: number, early = ""): Promise<void> {
   const port = transport.addresses[0]?.port ?? 0;
   const clients = Array.from({ length: count }, () => connectSocket(port, "127.0.0.1").on("error", () => undefined));
   onTestFinished(() => clients.forEach((client) => client.destroy()));
   await Promise.all(clients.map((client) => once(client, "connect")));
+  for (const client of clients) client.write(early, "hex");
   expect(await echo(transport, null)).toBe("echo");
   for (const client of clients) client.write("no hello of TLS");
 }
 
-test("only a few handshakes begin in each turn, and all clients have theirs", async () => {
+test.for([
+  ["nothing", ""],
+  ["a part of a record's head", "1603"],
+  ["the head of a record", "160301000f"],
+])("only a few handshakes begin in each turn, and all clients have theirs, if they had sent %s", async ([, early]) => {
   const transport = await open({});
-  await crowdAt(transport, 40);
+  await crowdAt(transport, 40, early);
   const late = echo(transport, null);
   while (turnedAway.length < 40) {
     const before = turnedAway.length;
