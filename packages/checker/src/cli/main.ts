@@ -133,8 +133,9 @@ Examples:
   npx quorate-check run reference/two-phase-commit --set managers=6
   npx quorate-check run ./my-spec.ts --set nodes=3 --set crashes=1 --time-limit 60s --trace bug.itf.json
 
-Types are not checked here. This finds a misspelt field of a spec:
-  npx --package typescript tsc --noEmit --strict my-spec.ts`,
+Types are not checked here. Your project's tsc finds a misspelt field of a spec, and so does one of these:
+  npx --package typescript tsc --noEmit --strict my-spec.ts   in a project without tsconfig.json
+  npx tsc -p tools/tsconfig.own-specs.json                    in the root of a clone of Quorate`,
   )
   .action(async (words: string[], _options, command: Command) =>
     finishSaving(command.optsWithGlobals<RunOptions>(), (options) => runCommand(words, options)),
