@@ -35,4 +35,9 @@ export interface Exchange {
 }
 
 /** Counts the calls of a client that run, since its going away does not stop the work. */
-export type Work = { workBegins(requestBytes: number): void; workEnds(): void };
+export type Work = {
+  /** True if the client is gone, even if its calls have not been closed yet. */
+  readonly hasLeft?: boolean;
+  workBegins(requestBytes: number): void;
+  workEnds(): void;
+};

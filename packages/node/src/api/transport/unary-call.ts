@@ -43,7 +43,7 @@ export class UnaryCall implements UnaryContext, ExchangeListener {
   }
 
   get isOver(): boolean {
-    return this.#isOver;
+    return this.#isOver || this.#work.hasLeft === true;
   }
 
   metadata(name: string): string | undefined {

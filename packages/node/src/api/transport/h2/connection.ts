@@ -120,6 +120,11 @@ export class Connection implements StreamHost {
     this.#socket.setTimeout(ms, onSilence);
   }
 
+  /** Whether the client has ended the connection, which may still wait to be closed. */
+  get hasLeft(): boolean {
+    return this.#socket.readableEnded || this.#socket.destroyed;
+  }
+
   /** Counts a call until it is done, since resetting its stream does not stop the work. */
   workBegins(requestBytes: number): void {
     this.#working += 1;
