@@ -52,6 +52,8 @@ export class Contenders {
     const isUnchanged = modified(key, "less", revisionOf(this.#member.backend.store()) + 1);
     // A request that was held up on its way comes together with its cancellation, which takes effect a moment later.
     await setImmediate();
+    // If it comes with the end of its connection, Node reads that in the next turn.
+    await setImmediate();
     if (client.isOver) fail(CANCELLED);
     const [, written] = await putIf(isUnchanged, [{ ...putOf(key, "", lease), ignoreValue: true }]);
     if (written === null) throw new Error("A key that was just written is missing.");

@@ -246,6 +246,20 @@ describe("a campaign whose write is late", () => {
     expect(await call("kv/range", KEY)).toMatchObject({ header: header(3), ...holds("serving") });
   });
 
+  test.for(["destroy", "resetAndDestroy"] as const)(
+    "is not made if the request arrives together with the end of its connection by %s",
+    async (leave) => {
+      await campaign(10, "serving");
+      const client = await RawClient.greet(Number(served.address.split(":")[1]));
+      await client.wait(TYPE.settings, 0, 2);
+      client.write(...framesOf(1, "starting"));
+      client.socket[leave]();
+      await client.farewell();
+      await campaign(10, "serving");
+      expect(await call("kv/range", KEY)).toMatchObject({ header: header(3), ...holds("serving") });
+    },
+  );
+
   test.each([
     ["does not undo a proclamation that overtakes its second write", "serving", "serving"],
     ["still writes its value if other calls have only written the old one again", "old", "new"],
