@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Cluster, Network } from "../cluster/cluster.ts";
+import { forgedMessages } from "../cluster/forged-messages.ts";
 import type { Model } from "../model/model.ts";
 import { systemOf } from "../subject.ts";
 import { naiveFindings } from "../testing/agreement.ts";
@@ -33,9 +34,12 @@ function reversed({ kind, options }: Cluster): { readonly plain: Cluster; readon
     Object.fromEntries(Object.entries(record).reverse());
   const { nodes, clients = {}, network = {}, faults = {}, timeouts = 1, persistence = "synchronous" } = options;
   const rest = { network, timeouts, persistence, faults: { ...faults, partitions: 0 } };
+  const plain = { kind, options: { ...rest, nodes, clients } };
+  // They come from the first few thousand states, and in another order those are other ones.
+  const forged = forgedMessages(plain);
   return {
-    plain: { kind, options: { ...rest, nodes, clients } },
-    turned: { kind, options: { ...rest, nodes: turn(nodes), clients: turn(clients) } },
+    plain: { ...plain, forged },
+    turned: { kind, options: { ...rest, nodes: turn(nodes), clients: turn(clients) }, forged },
   };
 }
 
