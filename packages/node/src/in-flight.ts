@@ -2,6 +2,8 @@ import { randomInt } from "node:crypto";
 
 /** A power of two, like each later capacity. */
 const CAPACITY_MIN = 8;
+/** Calls come in bursts, so a table up to this size does not shrink. */
+const CAPACITY_KEPT = 1024;
 
 /** Clients choose the numbers of their streams, and must not be able to choose those that share a place. */
 const SEED = randomInt(2 ** 30);
@@ -47,8 +49,8 @@ export class InFlight<V> {
     if (entry === undefined) return undefined;
     this.#size -= 1;
     this.#closeGap(place);
-    // Calls come in bursts, so a table of a usual size stays.
-    if (this.#places.length > 1024 && 16 * this.#size < this.#places.length) this.#resize(this.#places.length / 2);
+    const capacity = this.#places.length;
+    if (capacity > CAPACITY_KEPT && 16 * this.#size < capacity) this.#resize(capacity / 2);
     return entry.call;
   }
 

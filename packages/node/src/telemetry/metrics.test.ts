@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { MemberStatus } from "../server/backend.ts";
 import { createMetrics } from "./metrics.ts";
 import type { Metrics, PeerFigures } from "./metrics.ts";
@@ -26,6 +25,16 @@ const peer: PeerFigures = {
   rttMs: 2,
 };
 
+const source = {
+  memberId: "a",
+  status: () => status,
+  pending: () => 7,
+  lastIndex: () => 13,
+  store: () => ({ keys: 4, revision: 9, compacted: 2 }),
+  peers: () => [],
+  watches: () => ({ streams: 1, watchers: 3, slow: 2 }),
+};
+
 function metrics(detail: "basic" | "extensive" = "basic"): Metrics {
   return createMetrics({ version: "1.2.3", quotaBytes: 1000, detail });
 }
@@ -39,17 +48,7 @@ async function lines({ registry }: Metrics, ...names: readonly string[]): Promis
 test("a member's state is read at each scrape", async () => {
   const made = metrics();
   let now = status;
-  const watches = () => ({ streams: 1, watchers: 3, slow: 2 });
-  const store = () => ({ keys: 4, revision: 9, compacted: 2 });
-  made.watch({
-    memberId: "a",
-    status: () => now,
-    pending: () => 7,
-    lastIndex: () => 13,
-    store,
-    peers: () => [],
-    watches,
-  });
+  made.watch({ ...source, status: () => now });
   expect(
     await lines(made, "etcd_server_has", "etcd_server_is", "etcd_server_proposals", "quorate_term", "quorate_last"),
   ).toEqual([
@@ -199,24 +198,16 @@ test("calls and bytes count once, however often they are read", async () => {
 });
 
 test("the longest turn may be the one in which the metrics are read", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
   const made = metrics();
-  const watches = () => ({ streams: 0, watchers: 0, slow: 0 });
-  const store = () => ({ keys: 0, revision: 1, compacted: 0 });
-  made.watch({
-    memberId: "a",
-    status: () => status,
-    pending: () => 0,
-    lastIndex: () => 0,
-    store,
-    peers: () => [],
-    watches,
-  });
+  made.watch(source);
   const longest = async () => Number((await lines(made, "quorate_longest_turn_seconds"))[0]?.split(" ")[1]);
-  await sleep(20);
   await longest();
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
-  await sleep(20);
+  vi.advanceTimersToNextTimer();
   expect(await longest()).toBeGreaterThan(0.29);
+  expect(await longest()).toBe(0);
 });
 
 test("the process is measured as well", async () => {
