@@ -1,4 +1,5 @@
 import { availableParallelism } from "node:os";
+import { fileURLToPath } from "node:url";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
@@ -58,6 +59,7 @@ const config: ViteUserConfig = defineConfig({
         test: { name: "long-packages", include: [INSTALL], testTimeout: 1_800_000, hookTimeout: 1_800_000 },
       },
     ],
+    setupFiles: [fileURLToPath(new URL("tools/src/random-tests/setup.ts", import.meta.url))],
     // More than there are processors, since many tests wait.
     maxWorkers: 2 * availableParallelism(),
     // Each of a file's concurrent tests starts its own process.
