@@ -7,7 +7,7 @@ import { expect, test } from "vitest";
 import { InFlight } from "./in-flight.ts";
 
 test("is a map with numbers as keys", () => {
-  const calls = new InFlight<string>();
+  const calls = new InFlight<string>(1);
   for (const number of [9, 3, 5]) calls.set(number, `call ${number}`);
   calls.set(3, "again");
   expect([calls.size, calls.all()]).toEqual([3, ["again", "call 5", "call 9"]]);
@@ -21,31 +21,36 @@ test("agrees with a Map after any changes", () => {
   // Numbers that differ only above 32 bits have the same home.
   const number = fc.tuple(fc.nat(40), fc.nat(2)).map(([low, high]) => low + high * 2 ** 32);
   fc.assert(
-    fc.property(fc.array(fc.tuple(fc.boolean(), number), { size: "max", maxLength: 400 }), (changes) => {
-      const [calls, map] = [new InFlight<number>(), new Map<number, number>()];
-      for (const [at, [isSet, key]] of changes.entries()) {
-        if (isSet) {
-          calls.set(key, at);
-          map.set(key, at);
-        } else {
-          expect(calls.take(key)).toBe(map.get(key));
-          map.delete(key);
+    fc.property(
+      fc.nat(),
+      fc.array(fc.tuple(fc.boolean(), number), { size: "max", maxLength: 400 }),
+      (seed, changes) => {
+        const [calls, map] = [new InFlight<number>(seed), new Map<number, number>()];
+        for (const [at, [isSet, key]] of changes.entries()) {
+          if (isSet) {
+            calls.set(key, at);
+            map.set(key, at);
+          } else {
+            expect(calls.take(key)).toBe(map.get(key));
+            map.delete(key);
+          }
         }
-      }
-      const entries = [...map].sort(([a], [b]) => a - b);
-      expect(entries.map(([key]) => [key, calls.get(key)])).toEqual(entries);
-      expect([calls.size, calls.all()]).toEqual([map.size, entries.map(([, call]) => call)]);
-    }),
+        const entries = [...map].sort(([a], [b]) => a - b);
+        expect(entries.map(([key]) => [key, calls.get(key)])).toEqual(entries);
+        expect([calls.size, calls.all()]).toEqual([map.size, entries.map(([, call]) => call)]);
+      },
+    ),
   );
 });
 
 test("keeps the remaining calls when it shrinks after a burst", () => {
-  const calls = new InFlight<number>();
+  const calls = new InFlight<number>(1);
   const numbers = Array.from({ length: 50_000 }, (_, at) => at);
   for (const number of numbers) calls.set(number, number);
   const [kept, ended] = [numbers.filter((at) => at % 1_000 === 0), numbers.filter((at) => at % 1_000 !== 0)];
   expect(ended.every((number) => calls.take(number) === number)).toBe(true);
   expect([calls.all(), kept.map((number) => calls.get(number))]).toEqual([kept, kept]);
+  expect(calls.capacity).toBe(1024);
 });
 
 setFlagsFromString("--expose-gc");
@@ -58,7 +63,7 @@ function oldBytes(): number {
 }
 
 test("ended calls are garbage at once, which those in a Map are not", () => {
-  const calls = new InFlight<object>();
+  const calls = new InFlight<object>(1);
   const newCall = (): object => Array.from({ length: 200 }, () => 0);
   calls.set(0, newCall());
   // Only tables that have got old can keep calls alive.

@@ -22,6 +22,17 @@ export class InFlight<V> {
   /** At most half full. No empty place lies between an entry and its home. */
   #places: (Entry<V> | undefined)[] = emptyPlaces(CAPACITY_MIN);
   #size = 0;
+  readonly #seed: number;
+
+  /** Only a test gives a seed, so that it can be repeated. */
+  constructor(seed: number = SEED) {
+    this.#seed = seed;
+  }
+
+  /** The number of places, which the memory and the time of `all` depend on. */
+  get capacity(): number {
+    return this.#places.length;
+  }
 
   get size(): number {
     return this.#size;
@@ -49,7 +60,7 @@ export class InFlight<V> {
     if (entry === undefined) return undefined;
     this.#size -= 1;
     this.#closeGap(place);
-    const capacity = this.#places.length;
+    const { capacity } = this;
     if (capacity > CAPACITY_KEPT && 16 * this.#size < capacity) this.#resize(capacity / 2);
     return entry.call;
   }
@@ -69,7 +80,7 @@ export class InFlight<V> {
   #placeOf(number: number): number {
     const places = this.#places;
     const mask = places.length - 1;
-    for (let place = hashOf(number) & mask; ; place = (place + 1) & mask) {
+    for (let place = hashOf(number ^ this.#seed) & mask; ; place = (place + 1) & mask) {
       const entry = places[place];
       if (entry === undefined || entry.number === number) return place;
     }
@@ -83,7 +94,7 @@ export class InFlight<V> {
     for (let place = (gap + 1) & mask; ; place = (place + 1) & mask) {
       const entry = places[place];
       if (entry === undefined) break;
-      const fromHome = (place - hashOf(entry.number)) & mask;
+      const fromHome = (place - hashOf(entry.number ^ this.#seed)) & mask;
       if (fromHome < ((place - gap) & mask)) continue;
       places[gap] = entry;
       gap = place;
@@ -104,7 +115,7 @@ function emptyPlaces(capacity: number): undefined[] {
 
 /** With the multipliers of MurmurHash3's finaliser (Appleby, public domain). */
 function hashOf(number: number): number {
-  const once = Math.imul(number ^ SEED, 0x85ebca6b);
+  const once = Math.imul(number, 0x85ebca6b);
   const twice = Math.imul(once ^ (once >>> 16), 0xc2b2ae35);
   return twice ^ (twice >>> 16);
 }

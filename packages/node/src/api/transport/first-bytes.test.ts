@@ -1,6 +1,7 @@
 import { Socket } from "node:net";
-import { expect, test } from "vitest";
-import { onFirstBytes } from "./first-bytes.ts";
+import { setImmediate as turn } from "node:timers/promises";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { onFirstBytes, onHello } from "./first-bytes.ts";
 import { PREFACE } from "./h2/framing.ts";
 
 test.each([
@@ -28,4 +29,21 @@ test.each([
     expect(Buffer.concat(received).toString("latin1")).toBe(text);
     socket.destroy();
   }
+});
+
+test.each([
+  ["a part of a hello", [22, 3, 1, 0, 9], true],
+  ["a whole hello", [22, 3, 1, 0, 2], false],
+])("a client has a minute in all, however its bytes drip: %s", async (_, head, isClosed) => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const socket = new Socket();
+  onHello(socket, () => undefined);
+  for (const piece of [head, [0], [0]]) {
+    expect(socket.destroyed).toBe(false);
+    socket.push(Buffer.from(piece));
+    await turn();
+    vi.advanceTimersByTime(20_000);
+  }
+  expect(socket.destroyed).toBe(isClosed);
 });

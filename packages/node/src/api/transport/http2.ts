@@ -14,15 +14,14 @@ import { MEMBER_FAULTS } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
 import type { Gateway, Http1Server } from "../gateway/index.ts";
-import { Closings } from "./closings.ts";
 import { timeoutMsOf } from "./deadline.ts";
 import type { Exchange, Work } from "./exchange.ts";
 import { onFirstBytes, onHello } from "./first-bytes.ts";
 import { GrpcExchange } from "./grpc-exchange.ts";
-import { Handshakes } from "./handshakes.ts";
 import { Connection } from "./h2/connection.ts";
 import { ERROR } from "./h2/framing.ts";
 import type { Headers } from "./h2/hpack.ts";
+import { PacedWork } from "../../sockets/paced-work.ts";
 import { SlicedReading } from "../../sockets/sliced-reading.ts";
 import type { Stream } from "./h2/stream.ts";
 import { Http2Request } from "./http2-request.ts";
@@ -36,6 +35,13 @@ import { contextOf, refusalOf, statusOnly } from "./wire.ts";
 const STREAM_WINDOW_BYTES = 1024 * 1024;
 const CONNECTION_WINDOW_BYTES = 4 * 1024 * 1024;
 const HEADER_BYTES_MAX = 16 * 1024;
+/**
+ * After a break in the network, thousands of clients come back at once, and a handshake takes a few milliseconds. The member accepts
+ * one connection in each turn, so with two handshakes the line gets shorter.
+ */
+const HANDSHAKES_A_TURN = 2;
+/** When a proxy fails, thousands leave at once. To close a socket and end its calls takes about a twentieth of a millisecond. */
+const CLOSINGS_A_TURN = 100;
 /** The name of HTTP/2 in TLS's protocol negotiation: RFC 9113, section 3.2. */
 const ALPN = "h2";
 /** The paths of the gateway. Elsewhere, a request that is not a call of gRPC's is an error. */
@@ -70,14 +76,11 @@ class GrpcServer implements Transport {
   readonly #servers: Server[] = [];
   /** It does not listen itself, but gets each connection when that has its turn. Null without TLS. */
   readonly #tlsServer: TlsServer | null;
-  readonly #handshakes = new Handshakes((socket) => {
-    if (this.#isClosing) socket.destroy();
-    else this.#tlsServer?.emit("connection", socket);
-  });
+  readonly #handshakes = new PacedWork(HANDSHAKES_A_TURN);
   readonly #sockets = new Set<Socket>();
   readonly #connections = new Set<Pick<Connection, "close" | "destroy">>();
   readonly #reading = new SlicedReading();
-  readonly #closings = new Closings();
+  readonly #closings = new PacedWork(CLOSINGS_A_TURN);
   readonly #streams = new Set<StreamCall>();
   #gateway: Promise<LoadedGateway> | null = null;
   #isClosing = false;
@@ -93,7 +96,7 @@ class GrpcServer implements Transport {
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));
       if (this.#tlsServer === null) this.#onSocket(socket);
-      else onHello(socket, () => this.#handshakes.add(socket));
+      else onHello(socket, () => this.#queueHandshake(socket));
     });
     server.listen(port, hostToListenOn(host));
     await once(server, "listening");
@@ -118,6 +121,15 @@ class GrpcServer implements Transport {
     }, graceMs);
     await Promise.all(closed);
     clearTimeout(timer);
+  }
+
+  #queueHandshake(socket: Socket): void {
+    const cancel = this.#handshakes.add(() => {
+      socket.off("close", cancel);
+      if (this.#isClosing) socket.destroy();
+      else if (!socket.destroyed) this.#tlsServer?.emit("connection", socket);
+    });
+    socket.once("close", cancel);
   }
 
   #tlsServerOf(tls: TlsIdentity): TlsServer {

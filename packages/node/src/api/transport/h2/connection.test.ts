@@ -8,7 +8,7 @@ import { setImmediate as turn } from "node:timers/promises";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { CODE } from "../../status.ts";
-import { Closings } from "../closings.ts";
+import { PacedWork } from "../../../sockets/paced-work.ts";
 import { framed } from "../frames.ts";
 import { openHttp2 } from "../http2.ts";
 import type { Method, StreamMethod, Transport } from "../transport.ts";
@@ -305,7 +305,7 @@ test("a stream that sends more than its window ends the connection", async () =>
       connectionWindowBytes: 100_000,
       headerBytesMax: 1_000,
       reading: new SlicedReading(() => 0),
-      closings: new Closings(),
+      closings: new PacedWork(1),
       onStream: (stream) => {
         stream.pause();
       },
@@ -333,7 +333,7 @@ test("the server stops reading from a client that does not read its answers", as
     connectionWindowBytes: 65_535,
     headerBytesMax: 1_000,
     reading: new SlicedReading(() => 0),
-    closings: new Closings(),
+    closings: new PacedWork(1),
     onStream: () => undefined,
     onClose: () => undefined,
   });

@@ -21,7 +21,7 @@ import type { Headers } from "./hpack.ts";
 import { HpackError } from "./hpack-error.ts";
 import { Output } from "./output.ts";
 import { PingLimit } from "./pings.ts";
-import type { Closings } from "../closings.ts";
+import type { PacedWork } from "../../../sockets/paced-work.ts";
 import type { SlicedReading } from "../../../sockets/sliced-reading.ts";
 import { Stream } from "./stream.ts";
 import type { StreamHost } from "./stream.ts";
@@ -34,7 +34,7 @@ export type ConnectionOptions = {
   readonly headerBytesMax: number;
   /** Shared by all connections. */
   readonly reading: SlicedReading;
-  readonly closings: Closings;
+  readonly closings: PacedWork;
   /** A request has begun. The listener must be set before this returns. */
   readonly onStream: (stream: Stream, headers: Headers) => void;
   readonly onClose: () => void;
