@@ -83,7 +83,8 @@ const LEARNER = "etcdserver: rpc not supported for learner";
 const REMEDIES: Readonly<Record<string, string>> = {
   // This passes when members come back, so the exit code is the one for members that can't be reached.
   "etcdserver: unhealthy cluster":
-    "Too few members would answer for a majority after this change. Start those that are down, or remove them first",
+    "Too few members would answer and be up to date for a majority after this change. Start those that are down, or remove them " +
+    "first, and let those that are behind catch up",
   "etcdserver: bad leader transferee": "Only a member that votes can take over",
 };
 

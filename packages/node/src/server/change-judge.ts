@@ -3,7 +3,7 @@
 import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
 import { PeerError } from "../peers/index.ts";
-import type { ProtocolView } from "../protocols/index.ts";
+import type { Follower, ProtocolView } from "../protocols/index.ts";
 import type { MemberId, StoreCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
 import { ChangeQueue } from "./change-queue.ts";
@@ -49,11 +49,18 @@ export class ChangeJudge {
 
   /** This member's own verdict. */
   async judge(change: MembershipChange): Promise<ChangeAnswer> {
-    const first = await this.#look(change);
-    if (first.type !== "no" || first.fault === "memberChanging") return first;
-    const { clock, electionMs } = this.#options;
-    await new Promise<void>((resolve) => void clock.alarm(clock.now() + SECOND_LOOK * electionMs, resolve));
-    return await this.#look(change);
+    const { clock, electionMs, replication } = this.#options;
+    const until = clock.now() + electionMs;
+    // Writes would wait for a member that the new quorum needs. It is near enough if it gets what is committed now within an election
+    // timeout: Ongaro 2014, section 4.2.1.
+    const { commitIndex } = replication().view;
+    const mayCatchUp = (): boolean => clock.now() < until && this.#verdict(change, 0).type === "yes";
+    for (let isFirst = true; ; isFirst = false) {
+      const answer = await this.#look(change, commitIndex);
+      if (answer.type !== "no" || answer.fault === "memberChanging") return answer;
+      if (!isFirst && !mayCatchUp()) return answer;
+      await new Promise<void>((resolve) => void clock.alarm(clock.now() + SECOND_LOOK * electionMs, resolve));
+    }
   }
 
   onApplied(command: StoreCommand): void {
@@ -64,10 +71,19 @@ export class ChangeJudge {
     this.#queue.onTurn(() => isInStep(view, this.#options.replication().committedMembers));
   }
 
-  async #look(change: MembershipChange): Promise<ChangeAnswer> {
-    const { self, replication, peers, strictReconfiguration } = this.#options;
-    const verdict = (): ChangeAnswer => verdictOn(change, self, replication(), peers.status(), strictReconfiguration);
-    // A learner that answers can't endanger the quorum.
-    return change.type === "promote" ? verdict() : await this.#queue.ask(change, verdict);
+  async #look(change: MembershipChange, index: number): Promise<ChangeAnswer> {
+    // A learner that answers can't endanger the quorum, and has a rule of its own for how far it must be.
+    if (change.type === "promote") return this.#verdict(change, 0);
+    return await this.#queue.ask(change, () => this.#verdict(change, index));
+  }
+
+  /** Only the followers that have the log up to `index` count for a quorum. */
+  #verdict(change: MembershipChange, index: number): ChangeAnswer {
+    const { self, peers, strictReconfiguration } = this.#options;
+    const replication = this.#options.replication();
+    const { view, committedMembers } = replication;
+    const followers = (): readonly Follower[] | null =>
+      replication.followers()?.map((one) => ({ ...one, isActive: one.isActive && one.match >= index })) ?? null;
+    return verdictOn(change, self, { view, committedMembers, followers }, peers.status(), strictReconfiguration);
   }
 }

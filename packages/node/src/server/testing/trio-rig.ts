@@ -28,8 +28,8 @@ export class Trio<S extends Signature> {
   bytes = 0;
   /** For each member, the commands that were delivered to it and are not applied yet. */
   readonly #backlogs = voters.map(() => 0);
-  readonly #clock = new FakeClock();
-  readonly lines: FakeLines = new FakeLines(this.#clock);
+  readonly clock: FakeClock = new FakeClock();
+  readonly lines: FakeLines = new FakeLines(this.clock);
   #muted: ReplicatedStore<S> | null = null;
   #makeRoom: (() => void) | null = null;
   #hasRoom = false;
@@ -66,7 +66,7 @@ export class Trio<S extends Signature> {
           this.#reached(self, to)?.takeForwarded(commands) ?? Promise.resolve({ type: "unsent" }),
         compaction: { commands: Infinity, bytes: logBytes, kept: 0.05, changedBytes: Infinity },
         requestTimeoutMs,
-        clock: this.#clock,
+        clock: this.clock,
         random: () => at / voters.length,
         listener: {
           ...QUIET_LISTENER,
@@ -92,7 +92,7 @@ export class Trio<S extends Signature> {
 
   async pass(ms: number): Promise<void> {
     for (let left = ms; left > 0; left -= alone.heartbeatMs / 2) {
-      this.#clock.advance(alone.heartbeatMs / 2);
+      this.clock.advance(alone.heartbeatMs / 2);
       for (let times = 0; times < 4; times++) await turn();
     }
   }
