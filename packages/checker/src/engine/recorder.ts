@@ -190,7 +190,12 @@ export class Recorder {
    */
   ask<T>(predicate: (item: T) => unknown, item: T): boolean {
     try {
-      return this.apart(() => Boolean(predicate(item)));
+      return this.apart(() => {
+        const answer = Boolean(predicate(item));
+        // Its answers are cached, so a later call of the whole function would not show what it reads.
+        if (this.#given === "kept") this.missingFields?.watch<[T]>(this.#reader, [item], predicate, String(predicate));
+        return answer;
+      });
     } catch {
       return this.refuse(new Restart("a predicate does more than answer"));
     }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ClusterState, NodeView } from "../cluster/cluster.ts";
-import { model, value } from "../model/model.ts";
+import { model, setOf, value } from "../model/model.ts";
 import { projection } from "../projection.ts";
 import { resultJson } from "../report/json.ts";
 import { run } from "../run.ts";
@@ -48,5 +48,68 @@ test("a misspelt field is also reported in a property of a node's steps, and in 
   expect(missingFields).toEqual([
     "a projection of the nodes reads cuont, which no state has. Did you mean count?",
     "the node step property isSmall reads cuont, which no state has. Did you mean count?",
+  ]);
+});
+
+test.for(["some", "every", "filter", "find"] as const)("a misspelt field is reported in a set's %s", async (method) => {
+  const votes = model(
+    { votes: setOf<{ readonly [field: string]: number }>() },
+    {
+      actions: (action) => ({
+        vote: action({ from: [1, 2] }, (_, { from }) => ({ votes: { add: [{ from }] } })),
+      }),
+      always: { fair: ({ votes }) => [votes[method as "some"]((vote) => vote["form"] === 3)].length === 1 },
+    },
+  );
+  expect((await run(votes)).missingFields).toEqual([
+    "always property fair reads form, which no state has. Did you mean from?",
+  ]);
+});
+
+test("a misspelt field is reported in a predicate on messages, also in one that first runs late", async () => {
+  const quiet = ({ messages }: ClusterState<CountSignature>): boolean =>
+    !messages.some(({ message }) => (message as unknown as Untyped)["tpye"] !== undefined);
+  expect((await run(countingCluster({ always: { quiet } }))).missingFields).toEqual([
+    "always property quiet reads tpye, which no state has. Did you mean type?",
+  ]);
+
+  const filling = model(
+    { n: value<number>(0), items: setOf<{ readonly [field: string]: number }>() },
+    {
+      actions: (action) => ({
+        add: action(({ n }) => (n < 70 ? { n: n + 1, items: { add: [{ size: n }] } } : undefined)),
+      }),
+      deadlock: "allowed",
+      always: {
+        small: ({ items }) => !items.some((item) => item["size"] === 69) || !items.some((item) => item["szie"] === 0),
+      },
+    },
+  );
+  expect((await run(filling)).missingFields).toEqual([
+    "always property small reads szie, which no state has. Did you mean size?",
+  ]);
+});
+
+test("a field that no list has is reported, and an index without an item is not", async () => {
+  const isLeader = (votes: Untyped): boolean =>
+    [-1, 5, 0.5, NaN, undefined].some((at) => votes[String(at)]) || Number(votes["size"]) >= 2;
+  const election = model(
+    { votes: value<readonly string[]>(["a", "b"]) },
+    {
+      actions: (action) => ({ rest: action(() => undefined) }),
+      deadlock: "allowed",
+      always: { follows: ({ votes }) => !isLeader(votes as unknown as Untyped) },
+    },
+  );
+  expect((await run(election)).missingFields).toEqual([
+    "always property follows reads size, which no state has. It reads that of a list, which has only items and a length.",
+  ]);
+});
+
+test("a field of the disk that is read of the whole state is reported", async () => {
+  const holds = ({ nodes }: ClusterState<CountSignature>): boolean =>
+    nodes.every(({ state }) => !(Number((state as unknown as Untyped | null)?.["count"]) > 2));
+  expect((await run(countingCluster({ always: { holds } }))).missingFields).toEqual([
+    "always property holds reads count of a node's state, which has only durable and volatile.",
   ]);
 });

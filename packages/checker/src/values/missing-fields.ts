@@ -15,12 +15,15 @@ export const PROBES: ReadonlySet<string> = new Set(["toJSON", "then", "nodeType"
 const WATCHED_FIRST = 64;
 const WATCHED_EVERY = 256;
 
+/** What a computed index may be, also if the list has no such item. */
+const INDEX = /^(?:[-\d].*|NaN|Infinity|null|undefined)$/;
+
 interface Missing {
   readonly reader: string;
   /** Null if the reader lacks no field, but depends on sharing. */
   readonly field: string | null;
-  /** The fields of the first record without it. */
-  readonly names: readonly string[];
+  /** The fields of the first record without it; null if that is a list. */
+  readonly names: readonly string[] | null;
 }
 
 /** The texts in all states so far, as fields or values. Of those that are longer than `lengthMax`, some are left out. */
@@ -41,7 +44,7 @@ export class MissingFields {
   /** By reader and field. */
   readonly #missing = new Map<string, Missing>();
   readonly #textsMet: () => TextsMet;
-  /** By reader: how often `watch` was asked. */
+  /** By function: how often `watch` was asked. */
   readonly #calls = new Map<string, number>();
 
   constructor(textsMet: () => TextsMet) {
@@ -61,10 +64,14 @@ export class MissingFields {
     return view(value) as T;
   }
 
-  /** Now and then calls a function once more, to note the missing fields that it reads in `inputs`. */
-  watch<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown): void {
-    const calls = this.#calls.get(reader) ?? 0;
-    this.#calls.set(reader, calls + 1);
+  /**
+   * Now and then calls a function once more, to note the missing fields that it reads in `inputs`.
+   *
+   * @param part tells the functions of one reader apart
+   */
+  watch<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown, part = ""): void {
+    const calls = this.#calls.get(reader + part) ?? 0;
+    this.#calls.set(reader + part, calls + 1);
     if (calls >= WATCHED_FIRST && calls % WATCHED_EVERY !== 0) return;
     try {
       call(...this.watched(copyOf(inputs, "same"), reader));
@@ -102,11 +109,12 @@ export class MissingFields {
 
   #read(record: object, field: string | symbol, reader: string): unknown {
     const value: unknown = Reflect.get(record, field);
-    const isMissing = value === undefined && typeof field === "string" && !Array.isArray(record) && !(field in record);
+    if (value !== undefined || typeof field !== "string" || field in record || PROBES.has(field)) return value;
+    const isList = Array.isArray(record);
     // A record may be a map with numbers as keys.
-    if (!isMissing || PROBES.has(field) || /^\d+$/.test(field)) return value;
+    if ((isList ? INDEX : /^\d+$/).test(field)) return value;
     const key = `${reader} ${field}`;
-    if (!this.#missing.has(key)) this.#missing.set(key, { reader, field, names: Object.keys(record) });
+    if (!this.#missing.has(key)) this.#missing.set(key, { reader, field, names: isList ? null : Object.keys(record) });
     return value;
   }
 }
@@ -115,13 +123,20 @@ export class MissingFields {
 export function sentencesOf(searches: readonly FieldsSeen[]): readonly string[] {
   const mayOccur = (field: string): boolean =>
     searches.some(({ met }) => met.texts.has(field) || field.length > met.lengthMax);
-  return [...new Map(searches.flatMap(({ missing }) => missing)).values()]
-    .filter(({ field }) => field === null || !mayOccur(field))
-    .map(({ reader, field, names }) =>
-      field === null
-        ? `${reader} ${SHARING}`
-        : `${reader} reads ${field}, which no state has.${didYouMean(field, names)}`,
-    );
+  return [...new Map(searches.flatMap(({ missing }) => missing)).values()].flatMap(({ reader, field, names }) => {
+    if (field === null) return [`${reader} ${SHARING}`];
+    if (isOfNodeState(names))
+      return [`${reader} reads ${field} of a node's state, which has only durable and volatile.`];
+    if (mayOccur(field)) return [];
+    const hint =
+      names === null ? " It reads that of a list, which has only items and a length." : didYouMean(field, names);
+    return [`${reader} reads ${field}, which no state has.${hint}`];
+  });
+}
+
+/** Other fields than these two are one level further down, so it does not matter that they occur. */
+function isOfNodeState(names: readonly string[] | null): boolean {
+  return names?.length === 2 && names.includes("durable") && names.includes("volatile");
 }
 
 const SHARING: string =
