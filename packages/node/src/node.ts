@@ -35,12 +35,14 @@ import type { TlsIdentity } from "./security/tls.ts";
 import { endNode } from "./end-node.ts";
 import type { NodeEnd } from "./end-node.ts";
 import { endAll } from "./shutdown.ts";
-import { BootstrapError, newIdentity } from "./server/bootstrap.ts";
+import { BootstrapError, newIdentity, ServedBeforeError } from "./server/bootstrap.ts";
+import type { AskCluster } from "./server/bootstrap.ts";
 import { firstVotersOf, IdentityError, readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
 import type { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
 import { demandRestored } from "./server/restore-mark.ts";
+import { demandFree } from "./sockets/free-address.ts";
 import { membersOf } from "./store/index.ts";
 import { systemError } from "./storage/error.ts";
 import { openStorage, readableByOthers } from "./storage/index.ts";
@@ -91,6 +93,16 @@ export async function startNode(options: NodeOptions, telemetry: Telemetry): Pro
   return await protocol((runnable) => start(runnable, options, telemetry));
 }
 
+async function firstIdentity(options: NodeOptions, ask: AskCluster): Promise<Identity> {
+  try {
+    return await newIdentity(options, ask);
+  } catch (error) {
+    // If the member still runs here with another directory, nothing is lost, and nobody should replace it.
+    if (error instanceof ServedBeforeError) for (const url of options.listenPeerUrls) await demandFree(addressOf(url));
+    throw error;
+  }
+}
+
 async function start<S extends Signature>(
   runnable: Runnable<S>,
   options: NodeOptions,
@@ -106,7 +118,7 @@ async function start<S extends Signature>(
   demandRestored(options.dataDir);
   const known = readIdentity(options.dataDir);
   const ask = (urls: readonly string[], question: Plain) => askAt({ urls, tls: peerTls, log }, question, JOIN_MS);
-  const identity = known ?? (await newIdentity(options, ask));
+  const identity = known ?? (await firstIdentity(options, ask));
   demandProtocol(identity, options);
   demandFirst(options.dataDir, identity, known !== null);
   const setup = setupOf(options, identity);

@@ -262,7 +262,7 @@ describe("members", () => {
     const { one } = await cluster();
     expect(await failure(memberRemoveCommand(to(one.endpoint), "bb"))).toEqual({
       exitCode: EXIT.refused,
-      message: `There is no member bb. The members are a (${HEX.a}), b (${HEX.b}), 000000000000000c.`,
+      message: `There is no member bb. The members are a (${HEX.a}), b (${HEX.b}), 000000000000000c. One that has never run has no name yet: give its id.`,
     });
   });
 

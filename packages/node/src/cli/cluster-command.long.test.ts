@@ -26,6 +26,11 @@ test("three members serve, a killed one is reported, and Ctrl-C stops the others
   await expect.poll(async () => (await status()).code).toBe(EXIT.ok);
   const found: unknown = JSON.parse((await status()).stdout);
   expect(found).toHaveLength(3);
+  const second = await workplace.quorate("cluster", "--base-port", String(base), "--data-dir", "second");
+  expect([second.code, second.stderr]).toEqual([
+    EXIT.system,
+    expect.stringMatching(/Another process listens[^]*--base-port/),
+  ]);
   // On a busy machine, another member may be elected in between.
   const move = async (): Promise<unknown> => {
     const leader = /"name": "(m\d)"[^}]*"isLeader": true/.exec((await status()).stdout)?.[1] ?? "";

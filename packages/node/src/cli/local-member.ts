@@ -117,7 +117,8 @@ export class LocalMember {
   #failure(what: string): UserError {
     const lines = this.#lastLines.map((line) => `  ${line}`).join("\n");
     const known = Object.values<ExitCode>(EXIT).find((code) => code === this.#exitCode && code !== EXIT.ok);
-    return new UserError(known ?? EXIT.unavailable, `${this.plan.name} ${what}. The end of its log:\n${lines}`);
+    const hint = known === EXIT.system ? "\nAnother --base-port gives all members other ports." : "";
+    return new UserError(known ?? EXIT.unavailable, `${this.plan.name} ${what}. The end of its log:\n${lines}${hint}`);
   }
 }
 

@@ -160,9 +160,10 @@ function memberCalled(word: string, members: readonly MemberRow[]): MemberRow {
     throw new UserError(EXIT.refused, `${named.length} members are called ${word}: ${ids}. Give the id of one.`);
   }
   // Members' names are all alike, so a similar one is not suggested: it would be removed in place of one that is gone already.
+  const hint = members.some(({ name }) => name === "") ? " One that has never run has no name yet: give its id." : "";
   throw new UserError(
     EXIT.refused,
-    `There is no member ${quoted(word)}. The members are ${members.map(labelOf).join(", ")}.`,
+    `There is no member ${quoted(word)}. The members are ${members.map(labelOf).join(", ")}.${hint}`,
   );
 }
 

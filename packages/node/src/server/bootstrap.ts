@@ -21,6 +21,9 @@ export class BootstrapError extends Error {
   }
 }
 
+/** The cluster knows the member, and its directory is empty. */
+export class ServedBeforeError extends BootstrapError {}
+
 type BootstrapOptions = Pick<
   NodeOptions,
   "name" | "dataDir" | "protocol" | "token" | "initialCluster" | "initialClusterState" | "advertisePeerUrls"
@@ -78,7 +81,7 @@ async function demandUnknown(
     if (known === undefined) continue;
     // The others know a member's client URLs only from that member itself.
     if (known.clientUrls.length > 0) {
-      throw new BootstrapError(
+      throw new ServedBeforeError(
         `The member ${name} (${known.id}) has served this cluster before, says ${by}, but ${dataDir} is empty. A member that ` +
           `has lost its acknowledged data can lose the cluster's data. Put the lost directory back, but no older copy of it; ` +
           `or ${replacing("the member", hasFixedMembers(protocol))}. ` +
