@@ -3,7 +3,7 @@
 import { Script } from "node:vm";
 import type { RunningScriptOptions } from "node:vm";
 import { isMainThread } from "node:worker_threads";
-import { restoreDate } from "./values/clock.ts";
+import { restoreGlobals } from "./values/second-call.ts";
 
 /** The time that one call of a function may take. */
 export const CALL_MILLISECONDS_MAX = 30_000;
@@ -74,7 +74,7 @@ function stopOf(work: () => void, options: RunningScriptOptions): "time-limit" |
     if (code === "ERR_SCRIPT_EXECUTION_INTERRUPTED") return "interrupted";
     throw error;
   } finally {
-    restoreDate();
+    restoreGlobals();
     // A global reference would keep everything alive that `work` uses.
     place[WORK] = undefined;
   }

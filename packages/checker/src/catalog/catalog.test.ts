@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
@@ -6,6 +6,7 @@ import { EXIT, UserError } from "../exit.ts";
 import { Workplace } from "../testing/workplace.ts";
 import { didYouMean } from "@quorate/core/words";
 import { findRoot, listSpecs, readManifest, select, selectIn } from "./catalog.ts";
+import type { SpecFiles } from "./catalog.ts";
 
 const workplace = new Workplace();
 afterAll(() => workplace.remove());
@@ -26,6 +27,19 @@ function faultOf(word: string): readonly [number, string] {
   }
   return [EXIT.ok, ""];
 }
+
+test("a path that is no spec says so, and one without its ending suggests that", () => {
+  workplace.write("notes.txt", "");
+  expect(faultOf(at("notes.txt"))).toEqual([EXIT.load, expect.stringMatching(/notes\.txt is not a spec\./)]);
+  expect(() => listSpecs(at("notes.txt"))).toThrow("There is no folder");
+  expect(faultOf(at("counter"))[1]).toContain(`Did you mean ${at("counter.ts")}?`);
+});
+
+test("a manifest may begin with a byte order mark", () => {
+  const files = listSpecs(root)[0] as SpecFiles;
+  workplace.write("marked.json", `\uFEFF${readFileSync(files.manifestFile, "utf8")}`);
+  expect(readManifest({ ...files, manifestFile: at("marked.json") })).toEqual(readManifest(files));
+});
 
 test("the command that lists the specs has the folder that the user named", () => {
   expect(() => selectIn(root, "elsewhere")).toThrow(/quorate-check list --specs .*specs'?` shows the specs/);

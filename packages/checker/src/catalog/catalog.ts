@@ -4,21 +4,21 @@
  */
 
 import type { Dirent } from "node:fs";
-import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
-import { createRequire } from "node:module";
+import { existsSync, readdirSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { EXIT, UserError } from "../exit.ts";
 import { parseManifest } from "../manifest.ts";
 import type { Manifest } from "../manifest.ts";
+import { readJsonText } from "../json-file.ts";
 import { commandLine } from "../report/command-line.ts";
 import { didYouMean } from "@quorate/core/words";
 import { explainManifestError } from "./explain.ts";
 import { misnamedIn, scriptIn } from "./misnamed-files.ts";
+import { isFolder } from "./files.ts";
+import { hintOnOwnSpecs, installedSpecs, OWN_SPECS } from "./installed-specs.ts";
 
 /** The file extensions that a spec can have. */
 const SCRIPT = /\.[cm]?[jt]s$/;
-
-const OWN_SPECS = "@quorate/specs";
 
 /** A spec's files, not yet loaded. */
 export interface SpecFiles {
@@ -36,8 +36,7 @@ export interface SpecFiles {
  * Quorate's own specs.
  */
 export function findRoot(from: string): string {
-  const folders = createRequire(join(resolve(from), "from")).resolve.paths(OWN_SPECS) ?? [];
-  const installed = folders.map((folder) => join(folder, OWN_SPECS)).find((folder) => existsSync(folder));
+  const installed = installedSpecs(from);
   for (let folder = resolve(from); ; folder = dirname(folder)) {
     const candidate = join(folder, "specs");
     if (existsSync(candidate)) return candidate;
@@ -72,7 +71,7 @@ export function listSpecs(root: string): readonly SpecFiles[] {
 }
 
 function listing(root: string): Listing {
-  if (!existsSync(root)) throw new UserError(EXIT.load, `There is no folder ${root}.`);
+  if (!isFolder(root)) throw new UserError(EXIT.load, `There is no folder ${root}.`);
   const specs: SpecFiles[] = [];
   const overlooked: { readonly name: string; readonly fault: string }[] = [];
   const folders = [root];
@@ -124,8 +123,10 @@ export function select(word: string, root: () => string, given?: string): readon
   // Only faults in the selected part prevent the run.
   const amiss = overlooked.filter((other) => other.name === name || other.name.startsWith(`${name}/`));
   rejectOverlooked(amiss.map(({ fault }) => fault));
-  if (found.length === 0)
-    throw new UserError(EXIT.load, `The spec ${name} was not found.${suggestion(name, specs, given)}`);
+  if (found.length === 0) {
+    const hint = given === undefined ? hintOnOwnSpecs(root(), name) : "";
+    throw new UserError(EXIT.load, `The spec ${name} was not found.${hint || suggestion(name, specs, given)}`);
+  }
   if (model !== null && found.length > 1) {
     const names = found.map((spec) => spec.name).join(", ");
     throw new UserError(EXIT.usage, `${word} names a model of several specs at once (${names}); name one spec.`);
@@ -143,7 +144,7 @@ export function readManifest({ manifestFile }: SpecFiles): Manifest | null {
   if (!existsSync(manifestFile)) return null;
   let text = "";
   try {
-    text = readFileSync(manifestFile, "utf8");
+    text = readJsonText(manifestFile);
     return parseManifest(text);
   } catch (error) {
     throw new UserError(EXIT.load, `${manifestFile} can't be used: ${explainManifestError(error, text)}`);
@@ -165,14 +166,21 @@ function suggestion(name: string, specs: readonly SpecFiles[], given: string | u
 
 /** Whether a word of the command line is the path of a file or folder rather than a name. */
 export function isPath(name: string): boolean {
-  return /^\.{0,2}[/\\]|^\.{1,2}$/.test(name) || SCRIPT.test(name);
+  return /^\.{0,2}[/\\]|^\.{1,2}$/.test(name) || isScript(name);
+}
+
+export function isScript(file: string): boolean {
+  return SCRIPT.test(file);
 }
 
 function fileAt(path: string): SpecFiles {
   const place = resolve(path);
-  if (!existsSync(place))
-    throw new UserError(EXIT.load, `There is no ${SCRIPT.test(path) ? "file" : "folder"} ${path}.`);
-  if (SCRIPT.test(path)) return filesOf(path, place);
+  if (!existsSync(place)) {
+    const hint = existsSync(`${place}.ts`) ? ` Did you mean ${path}.ts?` : "";
+    throw new UserError(EXIT.load, `There is no ${isScript(path) ? "file" : "folder"} ${path}.${hint}`);
+  }
+  if (isScript(path)) return filesOf(path, place);
+  if (!isFolder(place)) throw new UserError(EXIT.load, `${path} is not a spec. Name a .ts or .js file, or its folder.`);
   const entries = entriesOf(place);
   rejectOverlooked(misnamedIn(path, entries));
   const specFile = specIn(entries);

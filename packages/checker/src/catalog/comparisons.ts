@@ -4,6 +4,7 @@ import { EXIT, UserError } from "../exit.ts";
 import type { Comparison } from "../comparison/comparison-spec.ts";
 import { filesNamed } from "./files.ts";
 import { importDefault } from "./load.ts";
+import { hintOnOwnSpecs } from "./installed-specs.ts";
 
 /**
  * By the names of the protocols.
@@ -14,7 +15,10 @@ export async function findComparisons(root: string): Promise<readonly Comparison
   const found: Comparison[] = [];
   for (const file of filesNamed(root, ["comparison.ts"])) found.push(asComparison(file, await importDefault(file)));
   if (found.length > 0) return found.sort((a, b) => (a.protocol < b.protocol ? -1 : 1));
-  throw new UserError(EXIT.load, `There is no comparison.ts below ${root}, so there are no protocols to compare.`);
+  throw new UserError(
+    EXIT.load,
+    `There is no comparison.ts below ${root}, so there are no protocols to compare.${hintOnOwnSpecs(root)}`,
+  );
 }
 
 function asComparison(file: string, value: unknown): Comparison {

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { EXIT, UserError } from "../exit.ts";
 
@@ -8,11 +8,15 @@ import { EXIT, UserError } from "../exit.ts";
  * @throws UserError if there is no such folder
  */
 export function filesNamed(root: string, names: readonly string[]): readonly string[] {
-  if (!existsSync(root)) throw new UserError(EXIT.load, `There is no folder ${root}.`);
+  if (!isFolder(root)) throw new UserError(EXIT.load, `There is no folder ${root}.`);
   const entries = readdirSync(root, { withFileTypes: true }).sort((a, b) => (a.name < b.name ? -1 : 1));
   return entries.flatMap((entry) => {
     if (entry.name === "node_modules") return [];
     if (entry.isDirectory()) return filesNamed(join(root, entry.name), names);
     return names.includes(entry.name) ? [join(root, entry.name)] : [];
   });
+}
+
+export function isFolder(path: string): boolean {
+  return existsSync(path) && statSync(path).isDirectory();
 }

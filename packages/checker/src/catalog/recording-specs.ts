@@ -4,6 +4,7 @@ import { EXIT, UserError } from "../exit.ts";
 import type { RecordingSpec } from "../recording/recording-spec.ts";
 import { filesNamed } from "./files.ts";
 import { importDefault } from "./load.ts";
+import { hintOnOwnSpecs } from "./installed-specs.ts";
 
 /**
  * The recording spec for the protocol of that name.
@@ -20,7 +21,7 @@ export async function findRecordingSpec(root: string, protocol: string): Promise
     const names = found.map(({ spec }) => spec.protocol.name).join(", ");
     throw new UserError(
       EXIT.load,
-      `No recording.ts below ${root} is for the protocol ${protocol}; there is ${names === "" ? "none" : names}.`,
+      `No recording.ts below ${root} is for the protocol ${protocol}; there is ${names === "" ? "none" : names}.${hintOnOwnSpecs(root)}`,
     );
   }
   if (second !== undefined) {

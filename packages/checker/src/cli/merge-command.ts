@@ -1,6 +1,6 @@
 /** `quorate-check merge` joins the results of several machines, as if one had done all the work. */
 
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import * as z from "zod";
 import { openConsole } from "../report/console.ts";
 import { joinTables, reportMatrix } from "../report/matrix.ts";
@@ -10,6 +10,7 @@ import { FORMAT } from "../gate/shard.ts";
 import type { ShardOptions, ShardResults, WorkResult } from "../gate/shard.ts";
 import { writeJunit } from "../ci/junit.ts";
 import { withMissing } from "../ci/outcome.ts";
+import { readJsonText } from "../json-file.ts";
 
 /** A file that names more pieces of work is damaged. */
 const SIZE_MAX = 1_000_000;
@@ -143,7 +144,7 @@ function replaces(code: ExitCode, other: ExitCode): boolean {
 function hasResults(file: string): boolean {
   try {
     // Reading a pipe or a terminal would wait.
-    return statSync(file).isFile() && readFileSync(file, "utf8").startsWith(`{"format":"${FORMAT}"`);
+    return statSync(file).isFile() && readJsonText(file).startsWith(`{"format":"${FORMAT}"`);
   } catch {
     return false;
   }
@@ -151,7 +152,7 @@ function hasResults(file: string): boolean {
 
 function read(file: string): ShardResults {
   try {
-    return schema.parse(JSON.parse(readFileSync(file, "utf8")));
+    return schema.parse(JSON.parse(readJsonText(file)));
   } catch (error) {
     const reason = error instanceof Error && !(error instanceof z.ZodError) ? ` (${error.message})` : "";
     throw new UserError(

@@ -3,6 +3,8 @@
  * tools/src/pack tests that with installed packages.
  */
 
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
 import { EXIT } from "../exit.ts";
@@ -63,3 +65,21 @@ test.each<readonly [string, string, string]>([
   expect(code).toBe(EXIT.load);
   expect(stderr).toContain(message);
 });
+
+test.for(["--trace", "--html", "--results", "--junit"])("%s does not overwrite a spec", async (flag) => {
+  const file = `kept${flag}.ts`;
+  workplace.write(file, imported);
+  const { stderr, code } = await workplace.check("run", flag, file, "./counter.ts", "--set", "small=2");
+  expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining(`${flag} would overwrite ${file}.`)]);
+  expect(readFileSync(join(workplace.folder, file), "utf8")).toBe(imported);
+});
+
+test.for([["run", "raft/election"], ["compare"]])(
+  "%s says how to reach installed specs that own ones hide",
+  async (words) => {
+    workplace.write("hiding/specs/mine/spec.ts", imported);
+    workplace.write("hiding/node_modules/@quorate/specs/raft/election/spec.ts", imported);
+    const { stderr, code } = await workplace.checkIn("hiding", words);
+    expect([code, stderr]).toEqual([EXIT.load, expect.stringContaining("add --specs node_modules/@quorate/specs\n")]);
+  },
+);

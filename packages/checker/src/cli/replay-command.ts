@@ -1,6 +1,6 @@
 /** `quorate-check replay` runs a saved counterexample again with today's code. */
 
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import type { Cluster } from "../cluster/cluster.ts";
 import { claimOf } from "../diagram/claim.ts";
 import type { Diagram } from "../diagram/diagram.ts";
@@ -35,6 +35,7 @@ import { afterUncaught } from "../uncaught.ts";
 import { pictureLines, savePicture, savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
 import { reportSaved, specNamedIn } from "./traces.ts";
+import { readJsonText } from "../json-file.ts";
 
 export interface ReplayOptions extends PictureOptions {
   readonly specs?: string;
@@ -153,7 +154,7 @@ async function claimIn(
 function readTrace(file: string): ReturnType<typeof fromItf> {
   if (!existsSync(file)) throw new UserError(EXIT.load, `There is no file ${file}.`);
   try {
-    return fromItf(JSON.parse(readFileSync(file, "utf8")));
+    return fromItf(JSON.parse(readJsonText(file)));
   } catch (error) {
     throw new UserError(EXIT.load, `${file} is not a saved counterexample: ${explainManifestError(error)}`);
   }

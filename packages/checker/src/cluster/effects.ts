@@ -29,6 +29,7 @@ export function checkStep(step: Step<Signature> | undefined): void {
  * @throws TypeError if it is not an effect
  */
 export function checkEffect(effect: Effect<Signature>): void {
+  if (Array.isArray(effect)) throw new TypeError("one of its effects is a list: spread that with ..., or use flatMap");
   const names: readonly string[] | undefined = Object.hasOwn(EFFECTS, effect.type) ? EFFECTS[effect.type] : undefined;
   if (names === undefined) {
     const known = Object.keys(EFFECTS);

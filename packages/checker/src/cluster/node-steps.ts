@@ -7,7 +7,7 @@ import { named } from "../engine/named.ts";
 import { isEqual } from "../values/equal.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
-import { callTwice, givenAtOnce } from "../values/purity.ts";
+import { callTwice, givenBoolean } from "../values/purity.ts";
 import type { Cluster, NodeView } from "./cluster.ts";
 import type { NodeViews } from "./node-views.ts";
 
@@ -66,11 +66,8 @@ export class NodeSteps {
   }
 
   #keeps([name, holds]: NodeStepProperty, views: NodeStepViews): boolean {
-    const answer = (before: NodeView<Signature>, after: NodeView<Signature>): boolean => {
-      const result: unknown = givenAtOnce(withNamedViews(holds, before, after));
-      if (typeof result !== "boolean") throw new TypeError(`it returned ${String(result)} instead of true or false`);
-      return result;
-    };
+    const answer = (before: NodeView<Signature>, after: NodeView<Signature>): boolean =>
+      givenBoolean(withNamedViews(holds, before, after));
     const reader = `the node step property ${name}`;
     const isKept = callTwice(reader, views, answer, { orders: this.#orders });
     this.#missingFields?.watch(reader, views, holds);

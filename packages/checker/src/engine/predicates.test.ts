@@ -21,8 +21,13 @@ describe("an impure property ends the run at the state that it was evaluated on"
     [
       "randomness",
       () => Math.random() > (calls++ % 2 === 0 ? -1 : 2),
-      /two calls with equal input differ: true and then false/,
+      /two calls with equal input differ, since it calls Math.random: true and then false/,
     ],
+    ["a rare small number", () => Math.random() > 1e-12, /since it calls Math.random: true and then false/],
+    ["a rare large number", () => Math.random() < 1 - 1e-12, /since it calls Math.random: true and then false/],
+    ["a list", (state) => state.nodes.filter(() => false), /it returned a list instead of true or false/],
+    ["a text", () => "true", /it returned the text "true" instead of true or false/],
+    ["a record", () => ({}), /it returned a record instead of true or false/],
     [
       "an order of reading that varies",
       (state) => read.toReversed().includes(state.node(read[calls++ % 2] ?? "").id) || true,

@@ -3,7 +3,7 @@ import type { Properties } from "../properties.ts";
 import type { Valency } from "../valency/claim.ts";
 import { DecisionTable } from "../valency/decision-table.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
-import { givenAtOnce, show } from "../values/purity.ts";
+import { givenAtOnce, givenBoolean, show } from "../values/purity.ts";
 import type { Cursor } from "./frontier.ts";
 import { withoutViews } from "./named.ts";
 import type { Recorder } from "./recorder.ts";
@@ -122,10 +122,6 @@ function trackedBoolean(
   call: () => unknown,
   options: TrackedOptions,
 ): Tracked<boolean> {
-  const checked = (): boolean => {
-    const result = givenAtOnce(call());
-    if (typeof result !== "boolean") throw new TypeError(`it returned ${String(result)} instead of true or false`);
-    return result;
-  };
+  const checked = (): boolean => givenBoolean(call());
   return new Tracked(reader, recorder, checked, (result) => result, options);
 }

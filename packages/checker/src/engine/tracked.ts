@@ -1,9 +1,10 @@
 import { encode } from "../values/encode.ts";
 import { isEqual } from "../values/equal.ts";
-import { atAnotherTime, differenceText } from "../values/clock.ts";
+import { hasDrawn } from "../values/chance.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { attempt, firstDifference, ImpureError, noteCall, ON_IDENTITY, ON_ORDER, Restart } from "../values/purity.ts";
+import { callAgain, differenceText } from "../values/second-call.ts";
 import { CallSample } from "./call-sample.ts";
 import type { EqualPlaces } from "./equal-places.ts";
 import { ABSENT } from "./pair-map.ts";
@@ -172,11 +173,18 @@ export class Tracked<R, Kept = R> {
 
   /** Calls the function again. @throws ImpureError if it behaves differently */
   #compare(first: Call<R>): void {
-    const second = atAnotherTime(() => this.#run(new LogGuide(first.log), "reverse"));
+    const second = callAgain(
+      () => this.#run(new LogGuide(first.log), "reverse"),
+      (call) => areSameCalls(first, call),
+    );
     if (areSameCalls(first, second)) return;
     const isSame = isEqual(first.result, second.result);
     // The copy is the reason only if it makes the same difference again.
-    if (!areSameCalls(this.#run(null, "reverse"), second) || !areSameCalls(this.#run(null, "kept"), first)) {
+    if (
+      hasDrawn() ||
+      !areSameCalls(this.#run(null, "reverse"), second) ||
+      !areSameCalls(this.#run(null, "kept"), first)
+    ) {
       throw this.#impure(
         isSame
           ? "two calls read different things"

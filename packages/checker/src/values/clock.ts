@@ -30,9 +30,8 @@ export function restoreDate(): void {
   replaced = null;
 }
 
-/** Why two calls with equal input differ, the second one at another time. */
-export function differenceText(): string {
-  return `two calls with equal input differ${isRead ? ", since it reads the time" : ""}`;
+export function hasReadTime(): boolean {
+  return isRead;
 }
 
 let known: { readonly own: DateConstructor; readonly later: DateConstructor } | null = null;

@@ -36,7 +36,19 @@ describe("an impure step ends the run where it is called", () => {
       "randomness",
       (step) => withCount(step, Math.floor(Math.random() * 1e15)),
       "ImpureError",
-      /two calls with equal input differ: .*"count":\d+.* and then .*"count":\d+/,
+      /two calls with equal input differ, since it calls Math.random: .*"count":\d+.* and then .*"count":\d+/,
+    ],
+    [
+      "rare luck",
+      (step) => (Math.random() < 1 - 1e-12 ? step : withCount(step, 77)),
+      "ImpureError",
+      /two calls with equal input differ, since it calls Math.random: /,
+    ],
+    [
+      "effects within effects",
+      (step) => ({ ...step, effects: [step.effects] }),
+      "EvaluationError",
+      /one of its effects is a list/,
     ],
     [
       "a clock",

@@ -5,12 +5,13 @@
  */
 
 import type { Table } from "../engine/table.ts";
-import { atAnotherTime, differenceText } from "./clock.ts";
+import { hasDrawn } from "./chance.ts";
 import { copyOf, holdsBytes, keptCopyOf, withOwnBytes } from "./copy.ts";
 import { encode, NotPlainError } from "./encode.ts";
 import { isEqual } from "./equal.ts";
 import type { FieldOrders } from "./field-orders.ts";
 import { hasMetBytes } from "./hash.ts";
+import { callAgain, differenceText } from "./second-call.ts";
 
 /** An error in a spec or a protocol. It ends the search, and the report shows the path to it. */
 export class SpecError extends Error {
@@ -99,7 +100,12 @@ export function callTwice<I extends readonly unknown[], T>(
   if (hasMetBytes() && inputs.some(holdsBytes) && !isEqual(inputs, copies)) {
     throw new ImpureError(functionName, "it changes a byte string of its input", show(copies));
   }
-  const second = attempt(functionName, inputs, () => atAnotherTime(() => call(...copies)));
+  const second = attempt(functionName, inputs, () =>
+    callAgain(
+      () => call(...copies),
+      (result) => isEqual(first, result),
+    ),
+  );
   if (isEqual(first, second)) {
     if (orders !== undefined) callUneven(functionName, inputs, call, first, orders);
     return first;
@@ -159,6 +165,19 @@ export function givenAtOnce<T>(result: T): T {
   throw new TypeError("it returned a promise, and can't be async");
 }
 
+/** @throws TypeError unless a property has returned true or false */
+export function givenBoolean(result: unknown): boolean {
+  if (typeof givenAtOnce(result) === "boolean") return result as boolean;
+  throw new TypeError(`it returned ${kindOf(result)} instead of true or false`);
+}
+
+function kindOf(value: unknown): string {
+  if (typeof value === "string") return `the text ${JSON.stringify(value)}`;
+  if (typeof value === "function") return "a function";
+  if (typeof value !== "object" || value === null) return String(value);
+  return Array.isArray(value) ? "a list" : "a record";
+}
+
 /** Reasons why a function gives another result for a copy of its input. */
 export const ON_IDENTITY: string =
   "it compares records or lists by identity (===, includes, indexOf, a Set or a Map of them), and gives another result for an " +
@@ -175,7 +194,8 @@ function differing<I extends readonly unknown[], T>(
 ): { readonly why: string; readonly difference: string } {
   return attempt(functionName, inputs, () => {
     const difference = firstDifference(encode(first), encode(second));
-    const isSteady = inputs.length > 0 && isEqual(call(...copyOf(inputs)), second) && isEqual(call(...inputs), first);
+    const isSteady =
+      inputs.length > 0 && !hasDrawn() && isEqual(call(...copyOf(inputs)), second) && isEqual(call(...inputs), first);
     const isOnOrder = isSteady && isEqual(call(...copyOf(inputs, "same")), first);
     return { why: isOnOrder ? ON_ORDER : isSteady ? ON_IDENTITY : differenceText(), difference };
   });

@@ -1,0 +1,45 @@
+/** The least and the greatest random number. A function that compares or scales one tells these two apart. */
+const EXTREMES = [0, 1 - Number.EPSILON] as const;
+
+/** Whether the last call with other chance has drawn a number. */
+let isDrawn = false;
+
+/** The true `Math.random` while another one stands in its place. */
+let replaced: (() => number) | null = null;
+
+/**
+ * Calls a function with the least random number and, if it draws that and `isAsBefore`, again with the greatest. Two calls that
+ * toss a coin would often agree, and the function would seem pure. Returns the last result.
+ */
+export function withOtherChance<T>(call: () => T, isAsBefore: (result: T) => boolean): T {
+  // A function may call another one that is called twice.
+  if (replaced !== null) return call();
+  const result = withFirstDraw(EXTREMES[0], call);
+  return isDrawn && isAsBefore(result) ? withFirstDraw(EXTREMES[1], call) : result;
+}
+
+export function hasDrawn(): boolean {
+  return isDrawn;
+}
+
+/** Ends a call with other chance. Where V8 has stopped the call, no `finally` ran in it. */
+export function restoreRandom(): void {
+  if (replaced !== null) Math.random = replaced;
+  replaced = null;
+}
+
+/** Later draws are true ones, since a function may draw until it gets what it needs. */
+function withFirstDraw<T>(first: number, call: () => T): T {
+  const own = (replaced = Math.random);
+  let draws = 0;
+  isDrawn = false;
+  Math.random = (): number => {
+    isDrawn = true;
+    return draws++ === 0 ? first : own();
+  };
+  try {
+    return call();
+  } finally {
+    restoreRandom();
+  }
+}
