@@ -29,6 +29,7 @@ import type { SimulateOptions } from "./simulate-command.ts";
 import { commandLine } from "../report/command-line.ts";
 import { blameUncaught } from "../uncaught.ts";
 import { version } from "../version.ts";
+import { logToStderr } from "../workers/thread.ts";
 import { recordingCommand } from "./recording-command.ts";
 import type { RecordingOptions } from "./recording-command.ts";
 
@@ -60,6 +61,7 @@ const program = new Command("npx quorate-check")
   .hook("preAction", (_program, command) => {
     const { shard, results, full, junit } = command.optsWithGlobals<GateOptions>();
     rejectSourcesAsOutput(command.optsWithGlobals<OutputFiles>());
+    if (command.opts<{ json?: true }>().json) logToStderr();
     if (junit !== undefined && ![...DIVISIBLE, "merge"].includes(command.name())) {
       throw new UserError(EXIT.usage, `--junit is for the gate, run, mutants and merge, not for ${command.name()}.`);
     }

@@ -83,3 +83,10 @@ test.for([["run", "raft/election"], ["compare"]])(
     expect([code, stderr]).toEqual([EXIT.load, expect.stringContaining("add --specs node_modules/@quorate/specs\n")]);
   },
 );
+
+test.for(["1", "2"])("what a spec prints does not get into the JSON, with %s workers", async (workers) => {
+  const file = `printing-${workers}.ts`;
+  workplace.write(file, `console.log("loaded");\n${imported}`);
+  const { stdout, stderr } = await workplace.check("run", file, "--json", "--workers", workers);
+  expect([JSON.parse(stdout).verdict, stderr]).toEqual(["holds", expect.stringContaining("loaded\n")]);
+});

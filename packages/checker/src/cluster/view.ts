@@ -1,7 +1,7 @@
 /** A cluster's state for its properties. Each part is read separately, and the reads are recorded. */
 
 import type { Plain, Signature } from "@quorate/core";
-import { lateList, named, namedOnce } from "../engine/named.ts";
+import { lateList, namedGetters, namedOnce } from "../engine/named.ts";
 import { ProjectionRead, SlotRead } from "../engine/reads.ts";
 import type { Tuples } from "../engine/tuples.ts";
 import type { Recorder } from "../engine/recorder.ts";
@@ -83,7 +83,7 @@ export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenP
   const synchronous = new ProjectionRead(cursor, system.conditionsAt, (id) =>
     (system.conditions.table.value(id).timeLeft ?? null) === null ? 0 : 1,
   );
-  return named("the state", {
+  return namedGetters("the state", {
     get nodes() {
       return nodes();
     },
@@ -98,7 +98,7 @@ export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenP
     get messages() {
       return messages();
     },
-    history: named("history", history),
+    history: namedGetters("history", history),
     get partitioned() {
       return recorder.take(partitioned) === 1;
     },

@@ -20,7 +20,11 @@ const IS_VIEW = Symbol("reads a state");
  * @param what the record's name in errors
  */
 export function named<T extends object>(what: string, record: T): T {
-  return new Proxy(record, {
+  return new Proxy(record, rejectingUnknown(what));
+}
+
+function rejectingUnknown<T extends object>(what: string): ProxyHandler<T> {
+  return {
     get: (target, field) => {
       const value: unknown = (target as { readonly [field: string | symbol]: unknown })[field];
       if (value !== undefined || field in target) return value;
@@ -28,7 +32,25 @@ export function named<T extends object>(what: string, record: T): T {
       if (typeof field === "string" && !PROBES.has(field)) reject(what, field, Object.keys(target));
       return undefined;
     },
-  });
+  };
+}
+
+/** Node's `util.inspect` calls this field of a proxy's target, with the proxy as `this`. */
+const INSPECT = Symbol.for("nodejs.util.inspect.custom");
+
+/** As `named`, for a record of getters. `console.log` shows their values. */
+export function namedGetters<T extends object>(what: string, record: T): T {
+  Object.defineProperty(record, INSPECT, { value: fieldsOfThis, configurable: true });
+  // The symbol is hidden, since a record that has one is not plain.
+  return new Proxy(record, { ...rejectingUnknown<T>(what), ownKeys: Object.getOwnPropertyNames });
+}
+
+function fieldsOfThis(this: object): object {
+  return { ...this };
+}
+
+function itemsOfThis(this: readonly unknown[]): readonly unknown[] {
+  return [...this];
 }
 
 const known = new WeakMap<object, object>();
@@ -61,8 +83,13 @@ export interface ListSource<T> {
 
 /** A list in a state: an array whose items are read on first access. */
 export function lateList<T>(source: ListSource<T>): readonly T[] {
-  return new Proxy<T[]>([], new LateList(source));
+  const items: Unread<T> = [];
+  items[INSPECT] = itemsOfThis;
+  return new Proxy<T[]>(items, new LateList(source));
 }
+
+/** Until the items are read, `console.log` would show an empty list. */
+type Unread<T> = T[] & { [INSPECT]?: typeof itemsOfThis };
 
 type Predicate<T> = readonly [predicate: (item: T, index: number, list: readonly T[]) => unknown, self?: unknown];
 
@@ -119,8 +146,9 @@ class LateList<T> implements ProxyHandler<T[]> {
     return Reflect.deleteProperty(this.#all(items), field);
   }
 
-  #all(items: T[]): T[] {
+  #all(items: Unread<T>): T[] {
     if (this.#isRead) return items;
+    delete items[INSPECT];
     for (const item of this.#source.read()) items.push(item);
     this.#isRead = true;
     return Object.freeze(items) as T[];

@@ -1,7 +1,7 @@
 /** A model's state for its actions and properties. Each part is read separately, and the reads are recorded. */
 
 import type { Plain } from "@quorate/core";
-import { named } from "../engine/named.ts";
+import { namedGetters } from "../engine/named.ts";
 import { ABSENT } from "../engine/pair-map.ts";
 import { MembershipRead, SlotRead } from "../engine/reads.ts";
 import type { Tuples } from "../engine/tuples.ts";
@@ -31,7 +31,7 @@ export function modelView(layout: Layout, tuples: Tuples, context: ViewContext):
       case "function": {
         const mapping = {};
         for (const [index, key] of place.keys.entries()) define(mapping, key, slotGetter(place.slot + index));
-        const guarded = named(name, mapping);
+        const guarded = namedGetters(name, mapping);
         define(state, name, () => guarded);
         break;
       }
@@ -44,7 +44,7 @@ export function modelView(layout: Layout, tuples: Tuples, context: ViewContext):
         break;
     }
   }
-  return named("the state", state);
+  return namedGetters("the state", state);
 }
 
 /** A set variable: the elements of the bag with its name. */

@@ -1,5 +1,6 @@
 /** Starts the command's threads, and passes their errors on to the user. */
 
+import { Console } from "node:console";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { UserError } from "../exit.ts";
@@ -17,12 +18,20 @@ export type Failure =
  */
 const YOUNG_MB = 16;
 
+let logsToStderr = false;
+
+/** Sends what a spec prints with `console` to standard error, also in later threads, since a program reads standard output. */
+export function logToStderr(): void {
+  logsToStderr = true;
+  globalThis.console = new Console(process.stderr);
+}
+
 /** Starts a thread with a module of this command, which reads `data` from its `workerData`. */
 export function startThread(module: URL, data: object = {}): Worker {
   // Has no effect on threads that run already.
   setFlagsFromString(`--min-semi-space-size=${YOUNG_MB}`);
   return new Worker(new URL("../../bin/thread.mjs", import.meta.url), {
-    workerData: { ...data, module: module.href },
+    workerData: { ...data, module: module.href, logsToStderr },
   });
 }
 
