@@ -146,9 +146,9 @@ class LateList<T> implements ProxyHandler<T[]> {
     return Reflect.deleteProperty(this.#all(items), field);
   }
 
-  #all(items: Unread<T>): T[] {
+  #all(items: T[]): T[] {
     if (this.#isRead) return items;
-    delete items[INSPECT];
+    Reflect.deleteProperty(items, INSPECT);
     for (const item of this.#source.read()) items.push(item);
     this.#isRead = true;
     return Object.freeze(items) as T[];
