@@ -1,7 +1,11 @@
 /** The leader's verdict on a change whose quorum needs a certain follower, with each protocol. */
 
+import { setImmediate as turn } from "node:timers/promises";
+import { nodeId } from "@quorate/core";
+import type { NodeId } from "@quorate/core";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { protocols } from "../protocols/index.ts";
+import { FakeClock } from "../shell/fake-clock.ts";
 import { ChangeJudge } from "./change-judge.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { MembershipChange } from "./member-words.ts";
@@ -9,6 +13,51 @@ import { put, setup } from "./testing/replication-rig.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
 const VALUE = "v".repeat(50_000);
+
+function judging(self: NodeId, others: readonly NodeId[], clock: FakeClock) {
+  const status = () => others.map((peer) => ({ peer, isConnected: true }));
+  const peers = { status } as unknown as MemberOptions["peers"];
+  return {
+    self,
+    leader: () => self,
+    peers,
+    clock,
+    electionMs: setup.electionMs,
+    requestTimeoutMs: 7_000,
+    strictReconfiguration: true,
+  };
+}
+
+test.for([
+  ["behind silent well", "yes", 220],
+  ["silent behind silent well", "yes", 420],
+  ["behind well", "yes", 20],
+  ["behind silent silent well", "no", 220],
+] as const)("if a follower is found %s, the verdict is %s after %i ms", async ([looks, type, ms]) => {
+  const [self, node, third] = [nodeId("a"), nodeId("b"), nodeId("c")];
+  const found = looks
+    .split(" ")
+    .map((look) => [{ node, match: look === "behind" ? 8 : 9, isActive: look !== "silent" }]);
+  const view = {
+    leader: self,
+    term: 1,
+    commitIndex: 9,
+    lastIndex: 9,
+    voters: [self, node, third],
+    learners: [],
+    isSettled: true,
+  };
+  const clock = new FakeClock();
+  const begun = clock.now();
+  const judge = new ChangeJudge({
+    ...judging(self, [node], clock),
+    replication: () => ({ view, committedMembers: [], followers: () => found.shift() ?? [] }),
+  });
+  const answers: unknown[] = [];
+  void judge.judge({ type: "remove", id: third }).then((answer) => answers.push(answer.type, clock.now() - begun));
+  for (await turn(); answers.length === 0; await turn()) clock.advance(10);
+  expect(answers).toEqual([type, ms]);
+});
 
 for (const protocol of protocols.values()) {
   protocol((runnable) => {
@@ -25,19 +74,13 @@ for (const protocol of protocols.values()) {
         }
         const [leader, near, far] = await trio.led();
         await trio.pass(1_000);
-        const status = () => [near, far].map((member) => ({ peer: trio.idOf(member), isConnected: true }));
         const write = (): void => void leader.propose({ ...put("key"), value: VALUE }).catch(() => undefined);
 
         /** `meanwhile` happens again and again while the leader decides. */
         async function verdict(change: MembershipChange, meanwhile = write): Promise<string> {
           const judge = new ChangeJudge({
-            self: trio.idOf(leader),
-            leader: () => trio.idOf(leader),
+            ...judging(trio.idOf(leader), [trio.idOf(near), trio.idOf(far)], trio.clock),
             replication: () => leader,
-            peers: { status } as unknown as MemberOptions["peers"],
-            clock: trio.clock,
-            electionMs: setup.electionMs,
-            requestTimeoutMs: 7_000,
             strictReconfiguration,
           });
           const answers: string[] = [];

@@ -19,6 +19,10 @@ type Options = Pick<MemberOptions, "peers" | "clock" | "electionMs" | "requestTi
   readonly replication: () => Pick<Replication, "view" | "followers" | "committedMembers">;
 };
 
+const BEHIND: ChangeAnswer = { type: "no", fault: "unhealthyCluster" };
+/** The share of an election timeout between two looks at followers that are behind. Under load, some always lack the last writes. */
+const NEXT_LOOK = 1 / 50;
+
 export class ChangeJudge {
   readonly #options: Options;
   readonly #queue: ChangeQueue;
@@ -50,16 +54,17 @@ export class ChangeJudge {
   /** This member's own verdict. */
   async judge(change: MembershipChange): Promise<ChangeAnswer> {
     const { clock, electionMs, replication } = this.#options;
-    const until = clock.now() + electionMs;
     // Writes would wait for a member that the new quorum needs. It is near enough if it gets what is committed now within an election
     // timeout: Ongaro 2014, section 4.2.1.
-    const { commitIndex } = replication().view;
-    const mayCatchUp = (): boolean => clock.now() < until && this.#verdict(change, 0).type === "yes";
-    for (let isFirst = true; ; isFirst = false) {
+    const [{ commitIndex }, until] = [replication().view, clock.now() + electionMs];
+    let wasSilent = false;
+    for (;;) {
       const answer = await this.#look(change, commitIndex);
       if (answer.type !== "no" || answer.fault === "memberChanging") return answer;
-      if (!isFirst && !mayCatchUp()) return answer;
-      await new Promise<void>((resolve) => void clock.alarm(clock.now() + SECOND_LOOK * electionMs, resolve));
+      if (answer === BEHIND ? clock.now() >= until : wasSilent) return answer;
+      wasSilent = answer !== BEHIND;
+      const next = clock.now() + (wasSilent ? SECOND_LOOK : NEXT_LOOK) * electionMs;
+      await new Promise<void>((resolve) => void clock.alarm(next, resolve));
     }
   }
 
@@ -77,13 +82,22 @@ export class ChangeJudge {
     return await this.#queue.ask(change, () => this.#verdict(change, index));
   }
 
-  /** Only the followers that have the log up to `index` count for a quorum. */
+  /** BEHIND if enough followers answer, but too few have the log up to `index`. */
   #verdict(change: MembershipChange, index: number): ChangeAnswer {
     const { self, peers, strictReconfiguration } = this.#options;
     const replication = this.#options.replication();
     const { view, committedMembers } = replication;
-    const followers = (): readonly Follower[] | null =>
-      replication.followers()?.map((one) => ({ ...one, isActive: one.isActive && one.match >= index })) ?? null;
-    return verdictOn(change, self, { view, committedMembers, followers }, peers.status(), strictReconfiguration);
+    const by = (followers: readonly Follower[] | null): ChangeAnswer =>
+      verdictOn(
+        change,
+        self,
+        { view, committedMembers, followers: () => followers },
+        peers.status(),
+        strictReconfiguration,
+      );
+    const all = replication.followers();
+    const answer = by(all);
+    if (all === null || answer.type !== "yes") return answer;
+    return by(all.filter(({ match }) => match >= index)).type === "yes" ? answer : BEHIND;
   }
 }
