@@ -56,9 +56,13 @@ export function integer(
   return { kind: "integer", about, ...range };
 }
 
-/** A parameter with one of the values `choices`, by default the first. */
-export function choice<const C extends string>(about: string, choices: readonly [C, ...C[]]): ChoiceParameter<C> {
-  return { kind: "choice", about, choices, default: choices[0] };
+/** A parameter with one of the values `choices`, by default `initially` or else the first. */
+export function choice<const C extends string>(
+  about: string,
+  choices: readonly [C, ...C[]],
+  initially?: NoInfer<C>,
+): ChoiceParameter<C> {
+  return { kind: "choice", about, choices, default: initially ?? choices[0] };
 }
 
 /** A parameter that is true or false, by default `initially`. */

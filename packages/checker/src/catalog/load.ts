@@ -1,17 +1,35 @@
 /** Loads specs and mutants by path, directly from TypeScript. */
 
+import { sep } from "node:path";
 import { pathToFileURL } from "node:url";
+import { isMainThread } from "node:worker_threads";
 import { EXIT, UserError } from "../exit.ts";
 import type { Mutant } from "../mutants/mutant.ts";
 import { faultOfMutant, isMutant } from "../mutants/mutant.ts";
 import type { Spec } from "../spec.ts";
 import type { SpecFiles } from "./catalog.ts";
+import { duplicateKeysIn } from "./duplicate-keys.ts";
 import { importing } from "./importing.ts";
 import { syntaxErrorFrom } from "./syntax-error.ts";
 import { withTsconfig } from "./tsconfig.ts";
 
 export async function loadSpec({ specFile }: SpecFiles): Promise<Spec> {
-  return asSpec(specFile, await importDefault(specFile));
+  const spec = asSpec(specFile, await importDefault(specFile));
+  await warnOfDuplicates(specFile);
+  return spec;
+}
+
+const examined = new Set<string>();
+
+/** Only once, and only in users' own files: those of a clone come compiled, and have their types checked. */
+async function warnOfDuplicates(file: string): Promise<void> {
+  if (!isMainThread || examined.has(file) || file.split(sep).includes("node_modules")) return;
+  examined.add(file);
+  const { href } = pathToFileURL(file);
+  if ((await importing.urlOf(href)) !== href) return;
+  // Node has loaded the file, so it does not matter if esbuild can't.
+  for (const sentence of await duplicateKeysIn(file).catch(() => []))
+    process.stderr.write(`quorate-check: warning: ${sentence}\n`);
 }
 
 /** Checks that a default export is a spec. @throws UserError if it is not */

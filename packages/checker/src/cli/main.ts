@@ -16,7 +16,7 @@ import { listCommand } from "./list-command.ts";
 import { mergeCommand } from "./merge-command.ts";
 import { mutantsCommand } from "./mutants-command.ts";
 import type { MutantsOptions } from "./mutants-command.ts";
-import { rejectSourcesAsOutput } from "./output-files.ts";
+import { rejectInputAsOutput } from "./output-files.ts";
 import type { OutputFiles } from "./output-files.ts";
 import { replayCommand } from "./replay-command.ts";
 import type { ReplayOptions } from "./replay-command.ts";
@@ -60,7 +60,7 @@ const program = new Command("npx quorate-check")
   .option("--junit <file>", "save the results in this file, in the format of JUnit, for a CI server")
   .hook("preAction", (_program, command) => {
     const { shard, results, full, junit } = command.optsWithGlobals<GateOptions>();
-    rejectSourcesAsOutput(command.optsWithGlobals<OutputFiles>());
+    rejectInputAsOutput(command.optsWithGlobals<OutputFiles>(), command.args);
     if (command.opts<{ json?: true }>().json) logToStderr();
     if (junit !== undefined && ![...DIVISIBLE, "merge"].includes(command.name())) {
       throw new UserError(EXIT.usage, `--junit is for the gate, run, mutants and merge, not for ${command.name()}.`);

@@ -90,3 +90,49 @@ test.for(["1", "2"])("what a spec prints does not get into the JSON, with %s wor
   const { stdout, stderr } = await workplace.check("run", file, "--json", "--workers", workers);
   expect([JSON.parse(stdout).verdict, stderr]).toEqual(["holds", expect.stringContaining("loaded\n")]);
 });
+
+test.for([
+  ["n1.ndjson", "recording", "--html", "n1.ndjson", "n2.ndjson"],
+  ["saved.json", "replay", "./saved.json", "--html", "saved.json"],
+  ["page.md", "run", "./counter.ts", "--mermaid", "page.md"],
+])("%s is not overwritten by %s", async ([file = "", ...words]) => {
+  workplace.write(file, "precious");
+  const { stderr, code } = await workplace.check(...words);
+  expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining(`would overwrite ${file}.`)]);
+});
+
+test("an earlier diagram is replaced", async () => {
+  for (const small of ["1", "2"]) {
+    const { code } = await workplace.check("run", "./counter.ts", "--set", `small=${small}`, "--mermaid", "diagram.md");
+    expect(code).toBe(EXIT.safety);
+  }
+});
+
+test("a name that stands twice, and a model without properties, are warned of", async () => {
+  workplace.write(
+    "twice.ts",
+    imported.replace(`deadlock: "allowed"`, `always: { never: () => false }, always: {}, deadlock: "allowed"`),
+  );
+  const { stdout, stderr, code } = await workplace.check("run", "twice.ts");
+  expect(stderr).toMatch(
+    /^quorate-check: warning: twice\.ts:\d: "always" stands twice in one record, and only the last counts\.\n$/,
+  );
+  expect([code, stdout]).toEqual([EXIT.ok, expect.stringContaining("Warning: the model has no properties.")]);
+});
+
+test("a table has the warnings of its models", async () => {
+  workplace.write(
+    "table.ts",
+    `import { choice, flag, model, spec, value } from "@quorate/checker";
+export default spec({
+  about: "A table.",
+  parameters: { row: flag("a row"), column: choice("a column", ["a", "b"], "b") },
+  matrix: { rows: ["row"], columns: "column", claims: { safe: ["follows"] } },
+  build: () => model({ role: value({ leader: true }) }, { actions: () => ({}), deadlock: "allowed", always: { follows: (s) => !s.role.laeder } }),
+});`,
+  );
+  expect((await workplace.check("run", "table.ts")).stdout).toContain("Warning: always property follows reads laeder");
+  expect(
+    JSON.parse((await workplace.check("run", "table.ts", "--set", "row=true", "--json")).stdout).parameters.column,
+  ).toBe("b");
+});

@@ -19,7 +19,7 @@ import { cellOf, joinTables, matrixJson, reportMatrix, unknownCellOf } from "../
 import type { Table } from "../report/matrix.ts";
 import { reportModelLine } from "../report/model-line.ts";
 import { reportReduction } from "../report/reduction.ts";
-import { reportActions, reportCounts, reportProperties, reportTrace, titleOf } from "../report/text.ts";
+import { reportActions, reportCounts, reportProperties, reportTrace, titleOf, reportWarnings } from "../report/text.ts";
 import { unjudgedNotes } from "../report/unjudged.ts";
 import type { Progress, RunLimits, RunResult } from "../run.ts";
 import type { Matrix, ParameterValues, Spec } from "../spec.ts";
@@ -219,7 +219,8 @@ async function runOne(
     options,
   });
   if (!isBrief) reportSaved(console, traces, pictures, options.specs);
-  if (!isInTable) reportWhole(console, result, expect, outcome);
+  if (isInTable) reportWarnings(console, result);
+  else reportWhole(console, result, expect, outcome);
   const places = {
     checkpoint: place?.file ?? null,
     disk: options.disk ?? null,

@@ -231,6 +231,7 @@ export class Outcomes {
     const check = (step: Step<Signature>): void => {
       checkStep(step);
       const { state, effects } = step;
+      this.#hasher.missingFields?.onNodeState(state);
       // The state may go directly into the next step, and is interned only with that step's result.
       if (state.durable !== durable && !this.#hasher.hash(state)) throw faultOf({ state });
       if (effects.length === 0) return;

@@ -19,7 +19,12 @@ test("console.log shows the values of a model's state", async () => {
   expect(texts).toContain("{ n: 1, ages: { ada: 7 }, votes: [ 'bob' ] }");
 });
 
-test("it shows a cluster's lists alike before and after they were read", async () => {
+test("a function may freeze what it gets", async () => {
+  const always = { freezes: (state: object) => Object.isFrozen(Object.freeze(state)) };
+  expect((await run(countingCluster({ always }))).verdict).toBe("holds");
+});
+
+test("console.log shows a cluster's lists alike before and after they were read", async () => {
   const texts: string[] = [];
   const prints = (state: { readonly nodes: readonly unknown[] }): boolean => {
     texts.push(shown(state.nodes), shown(state.nodes), shown(state));

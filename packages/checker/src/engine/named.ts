@@ -41,8 +41,12 @@ const INSPECT = Symbol.for("nodejs.util.inspect.custom");
 /** As `named`, for a record of getters. `console.log` shows their values. */
 export function namedGetters<T extends object>(what: string, record: T): T {
   Object.defineProperty(record, INSPECT, { value: fieldsOfThis, configurable: true });
-  // The symbol is hidden, since a record that has one is not plain.
-  return new Proxy(record, { ...rejectingUnknown<T>(what), ownKeys: Object.getOwnPropertyNames });
+  return new Proxy(record, {
+    ...rejectingUnknown<T>(what),
+    // The symbol is hidden, since a record that has one is not plain. A frozen proxy can't hide anything.
+    ownKeys: Object.getOwnPropertyNames,
+    preventExtensions: (target) => Reflect.deleteProperty(target, INSPECT) && Reflect.preventExtensions(target),
+  });
 }
 
 function fieldsOfThis(this: object): object {

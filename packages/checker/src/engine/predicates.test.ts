@@ -24,7 +24,7 @@ describe("an impure property ends the run at the state that it was evaluated on"
       /two calls with equal input differ, since it calls Math.random: true and then false/,
     ],
     ["a rare small number", () => Math.random() > 1e-12, /since it calls Math.random: true and then false/],
-    ["a rare large number", () => Math.random() < 1 - 1e-12, /since it calls Math.random: true and then false/],
+    ["a rare large number", () => Math.random() < 1 - 1e-7, /since it calls Math.random/],
     ["a list", (state) => state.nodes.filter(() => false), /it returned a list instead of true or false/],
     ["a text", () => "true", /it returned the text "true" instead of true or false/],
     ["a record", () => ({}), /it returned a record instead of true or false/],

@@ -7,6 +7,7 @@ import type { Hasher } from "../values/hash.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { ImpureError, Restart } from "../values/purity.ts";
 import { Canon } from "./canon.ts";
+import { ElementSample } from "./element-sample.ts";
 import { EqualPlaces } from "./equal-places.ts";
 import type { Read } from "./reads.ts";
 
@@ -47,6 +48,8 @@ export class Recorder {
   readonly #lent = new Map<object, object>();
   /** Copies of values with byte strings, made when they were first given out. */
   readonly #unchanged = new WeakMap<object, object>();
+  /** By function, list and the text of a predicate. */
+  readonly #samples = new Map<string, ElementSample>();
   /** What ends the evaluation, even if its function catches it. */
   #refusal: unknown = null;
 
@@ -184,18 +187,27 @@ export class Recorder {
     }
   }
 
+  /** Which calls of a predicate on the elements of a list are for `watch`; null if none are. */
+  sampleOf(list: string, predicate: object): ElementSample | null {
+    if (this.missingFields === null || this.#given !== "kept") return null;
+    const key = `${this.#reader} ${list} ${Function.prototype.toString.call(predicate)}`;
+    const sample = this.#samples.get(key) ?? new ElementSample();
+    this.#samples.set(key, sample);
+    return sample;
+  }
+
+  /** Notes the missing fields that a predicate reads. Its answers are cached, so a call of the whole function would not show them. */
+  watch<T>(predicate: (item: T) => unknown, item: T): void {
+    this.apart(() => this.missingFields?.watchNow<[T]>(this.#reader, [item], predicate));
+  }
+
   /**
    * A predicate's result for an item. It must not read the state or throw, since it is also called on items that a loop might
    * not reach.
    */
   ask<T>(predicate: (item: T) => unknown, item: T): boolean {
     try {
-      return this.apart(() => {
-        const answer = Boolean(predicate(item));
-        // Its answers are cached, so a later call of the whole function would not show what it reads.
-        if (this.#given === "kept") this.missingFields?.watch<[T]>(this.#reader, [item], predicate, String(predicate));
-        return answer;
-      });
+      return this.apart(() => Boolean(predicate(item)));
     } catch {
       return this.refuse(new Restart("a predicate does more than answer"));
     }

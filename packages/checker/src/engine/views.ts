@@ -80,9 +80,14 @@ export function bagList<T>(context: ViewContext, bag: Bag<T>, own: object = {}):
     name: bag.name,
     own,
     read: () => select(() => true),
-    select: (predicate, satisfied) =>
-      !context.readsWhole() && isPlainPredicate<T>(predicate)
-        ? select((element) => recorder.ask(predicate, bag.value(element)) === satisfied)
-        : null,
+    select: (predicate, satisfied) => {
+      if (context.readsWhole() || !isPlainPredicate<T>(predicate)) return null;
+      const sample = recorder.sampleOf(bag.name, predicate);
+      return select((element) => {
+        const answer = recorder.ask(predicate, bag.value(element));
+        if (sample?.isWatched(element) === true) recorder.watch(predicate, bag.value(element));
+        return answer === satisfied;
+      });
+    },
   });
 }

@@ -218,7 +218,7 @@ export function reportCounts(console: Console, result: RunResult): void {
   );
   if (limit !== null) console.report(console.colors.yellow(`  Incomplete: ${REASON[limit]} (${limit}).`));
   if (result.pile !== undefined) console.report(console.colors.yellow(`  ${pileText(result.pile)}`));
-  for (const sentence of result.missingFields ?? []) console.report(console.colors.yellow(`  Warning: ${sentence}`));
+  reportWarnings(console, result);
   reportVariety(console, result);
   if (isConstrained) {
     const cut = "The constraint kept states from being explored, and so all that comes after them.";
@@ -233,6 +233,12 @@ export function reportCounts(console: Console, result: RunResult): void {
     `The average outdegree of the state graph is ${average.toFixed(2)} ` +
       `(minimum is ${least}, the maximum ${most} and the 95th percentile is ${percentile95}).`,
   );
+}
+
+/** Prints why a "holds" may mean less than it seems to. */
+export function reportWarnings(console: Console, { missingFields = [], properties }: RunResult): void {
+  const sentences = properties.length === 0 ? [...missingFields, "the model has no properties."] : missingFields;
+  for (const sentence of sentences) console.report(console.colors.yellow(`  Warning: ${sentence}`));
 }
 
 /** Prints which parts of the state vary most, if a limit ended the search. */

@@ -10,3 +10,8 @@ test("a function may draw numbers that don't change its result, also until it ge
   expect(callTwice("patient", [1], patient)).toBe(2);
   expect(Math.random).toBe(random);
 });
+
+test("a number that is drawn stays within its range", () => {
+  const isWithin = (least: number): boolean => Math.floor(least + Math.random()) === least;
+  expect(callTwice("isWithin", [1_000], isWithin)).toBe(true);
+});

@@ -1,5 +1,5 @@
-/** The least and the greatest random number. A function that compares or scales one tells these two apart. */
-const EXTREMES = [0, 1 - Number.EPSILON] as const;
+/** A function that compares or scales a random number tells these two apart. A greater one would be rounded up in a sum with an index. */
+const EXTREMES = [0, 1 - 2 ** -24] as const;
 
 /** Whether the last call with other chance has drawn a number. */
 let isDrawn = false;
@@ -8,7 +8,7 @@ let isDrawn = false;
 let replaced: (() => number) | null = null;
 
 /**
- * Calls a function with the least random number and, if it draws that and `isAsBefore`, again with the greatest. Two calls that
+ * Calls a function with 0 as its random number and, if it draws that and `isAsBefore`, again with nearly 1. Two calls that
  * toss a coin would often agree, and the function would seem pure. Returns the last result.
  */
 export function withOtherChance<T>(call: () => T, isAsBefore: (result: T) => boolean): T {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
 import type { ClusterState, NodeView } from "../cluster/cluster.ts";
 import { model, setOf, value } from "../model/model.ts";
@@ -112,4 +113,40 @@ test("a field of the disk that is read of the whole state is reported", async ()
   expect((await run(countingCluster({ always: { holds } }))).missingFields).toEqual([
     "always property holds reads count of a node's state, which has only durable and volatile.",
   ]);
+});
+
+test("a misspelt field is reported in a kind of item that comes late", async () => {
+  const talk = model(
+    { n: value<number>(0), sent: setOf<{ readonly [field: string]: string | number }>() },
+    {
+      actions: (action) => ({
+        send: action(({ n }) =>
+          n > 100 ? undefined : { n: n + 1, sent: { add: [{ type: n < 100 ? "ping" : "commit", term: n }] } },
+        ),
+      }),
+      deadlock: "allowed",
+      always: { early: ({ sent }) => !sent.some((one) => one["type"] === "commit" && one["trem"] === 100) },
+    },
+  );
+  expect((await run(talk)).missingFields).toEqual([
+    "always property early reads trem, which no state has. Did you mean term?",
+  ]);
+});
+
+test("there is no warning for Node's deep equality, a test for a text, or a model's record that looks like a node's state", async () => {
+  const changing = model(
+    {
+      list: value<readonly number[]>([1]),
+      own: value<{ readonly [field: string]: number }>({ durable: 0, volatile: 0 }),
+    },
+    {
+      actions: (action) => ({ crash: action(({ own }) => ({ own: { ...own, crashed: 1 } })) }),
+      always: {
+        same: ({ list }) => isDeepStrictEqual(list, [1]) && (list as unknown as Untyped)["startsWith"] === undefined,
+        once: ({ own }) => own["crashed"] !== 2,
+      },
+    },
+  );
+  const { verdict, missingFields } = await run(changing);
+  expect([verdict, missingFields]).toEqual(["holds", []]);
 });

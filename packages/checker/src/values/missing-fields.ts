@@ -2,7 +2,7 @@
  * Fields that a spec's functions look for in records that lack them. Some records may lack a field that others have. But one that no
  * state has is misspelt, or can't occur: it is always undefined, and a property may hold only for that.
  *
- * The report's other warning is kept here too, so that it reaches checkpoints and other threads: see `onSharing`.
+ * The report's other warnings are kept here too, so that they reach checkpoints and other threads: see `onSharing` and `onNodeState`.
  */
 
 import { didYouMean } from "@quorate/core/words";
@@ -18,12 +18,15 @@ const WATCHED_EVERY = 256;
 /** What a computed index may be, also if the list has no such item. */
 const INDEX = /^(?:[-\d].*|NaN|Infinity|null|undefined)$/;
 
+/** A record with these is the view of a node. */
+const NODE_FIELDS = ["id", "up", "disk", "timers"] as const;
+
 interface Missing {
   readonly reader: string;
-  /** Null if the reader lacks no field, but depends on sharing. */
+  /** The warning holds only if no state has this field. Null if it holds anyway. */
   readonly field: string | null;
-  /** The fields of the first record without it; null if that is a list. */
-  readonly names: readonly string[] | null;
+  /** The rest of the sentence that begins with the reader. */
+  readonly says: string;
 }
 
 /** The texts in all states so far, as fields or values. Of those that are longer than `lengthMax`, some are left out. */
@@ -44,7 +47,7 @@ export class MissingFields {
   /** By reader and field. */
   readonly #missing = new Map<string, Missing>();
   readonly #textsMet: () => TextsMet;
-  /** By function: how often `watch` was asked. */
+  /** By reader: how often `watch` was asked. */
   readonly #calls = new Map<string, number>();
 
   constructor(textsMet: () => TextsMet) {
@@ -54,25 +57,27 @@ export class MissingFields {
   /** A view of a plain value that notes which missing fields `reader` reads. */
   watched<T>(value: T, reader: string): T {
     const views = new Map<object, unknown>();
-    const view = (part: unknown): unknown => {
+    const view = (part: unknown, isNodeState: boolean): unknown => {
       if (typeof part !== "object" || part === null || part instanceof Uint8Array) return part;
-      const known =
-        views.get(part) ?? new Proxy(part, { get: (record, field) => view(this.#read(record, field, reader)) });
+      const get = (record: object, field: string | symbol): unknown => {
+        if (typeof field === "string" && !(field in record)) this.#onMissing(record, field, reader, isNodeState);
+        return view(Reflect.get(record, field), field === "state" && NODE_FIELDS.every((name) => name in record));
+      };
+      const known = views.get(part) ?? new Proxy(part, { get });
       views.set(part, known);
       return known;
     };
-    return view(value) as T;
+    return view(value, false) as T;
   }
 
-  /**
-   * Now and then calls a function once more, to note the missing fields that it reads in `inputs`.
-   *
-   * @param part tells the functions of one reader apart
-   */
-  watch<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown, part = ""): void {
-    const calls = this.#calls.get(reader + part) ?? 0;
-    this.#calls.set(reader + part, calls + 1);
-    if (calls >= WATCHED_FIRST && calls % WATCHED_EVERY !== 0) return;
+  /** Now and then calls a function once more, to note the missing fields that it reads in `inputs`. */
+  watch<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown): void {
+    const calls = this.#calls.get(reader) ?? 0;
+    this.#calls.set(reader, calls + 1);
+    if (calls < WATCHED_FIRST || calls % WATCHED_EVERY === 0) this.watchNow(reader, inputs, call);
+  }
+
+  watchNow<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown): void {
     try {
       call(...this.watched(copyOf(inputs, "same"), reader));
     } catch {
@@ -82,7 +87,16 @@ export class MissingFields {
 
   /** The result of `reader` depends on whether equal records at two places of a state are one object. */
   onSharing(reader: string): void {
-    this.#missing.set(reader, { reader, field: null, names: [] });
+    this.#missing.set(reader, { reader, field: null, says: SHARING });
+  }
+
+  /** A protocol has returned this state of a node. A field that it puts at the top is probably missing further down. */
+  onNodeState(state: object): void {
+    for (const field in state) {
+      if (field === "durable" || field === "volatile") continue;
+      const says = `puts ${field} into a node's state beside durable and volatile. It belongs into one of these.`;
+      this.#missing.set(`a protocol puts ${field}`, { reader: "a protocol", field: null, says });
+    }
   }
 
   dependsOnSharing(reader: string): boolean {
@@ -107,37 +121,40 @@ export class MissingFields {
     for (const [key, missing] of saved) this.#missing.set(key, missing);
   }
 
-  #read(record: object, field: string | symbol, reader: string): unknown {
-    const value: unknown = Reflect.get(record, field);
-    if (value !== undefined || typeof field !== "string" || field in record || PROBES.has(field)) return value;
-    const isList = Array.isArray(record);
-    // A record may be a map with numbers as keys.
-    if ((isList ? INDEX : /^\d+$/).test(field)) return value;
+  #onMissing(record: object, field: string, reader: string, isNodeState: boolean): void {
     const key = `${reader} ${field}`;
-    if (!this.#missing.has(key)) this.#missing.set(key, { reader, field, names: isList ? null : Object.keys(record) });
-    return value;
+    if (this.#missing.has(key) || isProbe(record, field)) return;
+    if (isNodeState) {
+      // Other fields are one level further down, so it does not matter that they occur.
+      const says = `reads ${field} of a node's state, which has only durable and volatile.`;
+      this.#missing.set(key, { reader, field: null, says });
+      return;
+    }
+    const hint = Array.isArray(record) ? ON_LIST : didYouMean(field, Object.keys(record));
+    this.#missing.set(key, { reader, field, says: `reads ${field}, which no state has.${hint}` });
   }
+}
+
+/** Whether the reader may well expect that the field is missing. */
+function isProbe(record: object, field: string): boolean {
+  if (PROBES.has(field)) return true;
+  // A record may be a map with numbers as keys.
+  if (!Array.isArray(record)) return /^\d+$/.test(field);
+  // A function may tell a text from a list by a method. Node's deep equality asks each list for the size of a set.
+  if (INDEX.test(field) || field in String.prototype) return true;
+  return field === "size" && new Error().stack?.includes("node:internal/util/comparisons") === true;
 }
 
 /** A sentence for each field that one of these searches has looked for, and that none has met. */
 export function sentencesOf(searches: readonly FieldsSeen[]): readonly string[] {
   const mayOccur = (field: string): boolean =>
     searches.some(({ met }) => met.texts.has(field) || field.length > met.lengthMax);
-  return [...new Map(searches.flatMap(({ missing }) => missing)).values()].flatMap(({ reader, field, names }) => {
-    if (field === null) return [`${reader} ${SHARING}`];
-    if (isOfNodeState(names))
-      return [`${reader} reads ${field} of a node's state, which has only durable and volatile.`];
-    if (mayOccur(field)) return [];
-    const hint =
-      names === null ? " It reads that of a list, which has only items and a length." : didYouMean(field, names);
-    return [`${reader} reads ${field}, which no state has.${hint}`];
-  });
+  return [...new Map(searches.flatMap(({ missing }) => missing)).values()]
+    .filter(({ field }) => field === null || !mayOccur(field))
+    .map(({ reader, says }) => `${reader} ${says}`);
 }
 
-/** Other fields than these two are one level further down, so it does not matter that they occur. */
-function isOfNodeState(names: readonly string[] | null): boolean {
-  return names?.length === 2 && names.includes("durable") && names.includes("volatile");
-}
+const ON_LIST = " It reads that of a list, which has only items and a length.";
 
 const SHARING: string =
   "gives another result if equal records at two places of a state are two objects. Here they are one, so === and includes take them for the same. " +

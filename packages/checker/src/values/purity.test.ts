@@ -40,7 +40,7 @@ describe("an impure step ends the run where it is called", () => {
     ],
     [
       "rare luck",
-      (step) => (Math.random() < 1 - 1e-12 ? step : withCount(step, 77)),
+      (step) => (Math.random() < 1 - 1e-7 ? step : withCount(step, 77)),
       "ImpureError",
       /two calls with equal input differ, since it calls Math.random: /,
     ],
@@ -311,4 +311,13 @@ test("an error that a function must not catch is reported, even if it calls anot
   };
   expect(() => attempt("outer", [], caught)).toThrow("outer threw Error: no such name");
   expect(attempt("outer", [], () => 2)).toBe(2);
+});
+
+test("a field that a step puts beside durable and volatile is warned of", async () => {
+  const protocol = sabotaged((step) => ({ ...step, state: { ...step.state, seen: [] } }));
+  const { verdict, missingFields } = await run(countingCluster({ protocol }));
+  expect([verdict, missingFields]).toEqual([
+    "holds",
+    [expect.stringMatching(/^a protocol puts seen into a node's state beside/)],
+  ]);
 });
