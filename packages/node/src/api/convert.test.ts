@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { codecOf, encoder } from "./codec.ts";
-import { txnOpOf } from "./convert.ts";
-import type { TxnRequest } from "./messages.ts";
+import { putResponse, txnOpOf } from "./convert.ts";
+import type { ResponseHeader, TxnRequest } from "./messages.ts";
 
 /** As text, which shows the order of the fields. */
 function conditionOf(compare: object): string {
@@ -18,4 +18,13 @@ test.for([
   [{ target: 4, lease: 5 }, '"target":"lease","result":"equal","lease":"5"'],
 ] as const)("the fields of a condition keep their order: %j", ([compare, fields]) => {
   expect(conditionOf(compare)).toBe(`{"key":"k","rangeEnd":"",${fields}}`);
+});
+
+test("an empty value is left out, as by etcd, so that Go's clients get nil", () => {
+  const lengthWith = (value: string): number => {
+    const prevKv = { key: "k", value, createRevision: 2, modRevision: 2, version: 1, lease: "0" };
+    return encoder("etcdserverpb.PutResponse")(putResponse({ type: "put", prevKv }, {} as ResponseHeader)).length;
+  };
+  // A tag, a length and a byte.
+  expect(lengthWith("v") - lengthWith("")).toBe(3);
 });

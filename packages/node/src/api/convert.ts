@@ -139,7 +139,7 @@ function keyValueMessage(kv: KeyValue): KeyValueMessage {
     createRevision: kv.createRevision,
     modRevision: kv.modRevision,
     version: kv.version,
-    value: bufferOf(kv.value),
+    value: kv.value === "" ? undefined : bufferOf(kv.value),
     lease: leaseIdToInt64(kv.lease),
   };
 }

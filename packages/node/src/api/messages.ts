@@ -107,7 +107,8 @@ export type KeyValueMessage = {
   readonly createRevision: number;
   readonly modRevision: number;
   readonly version: number;
-  readonly value: Bytes;
+  /** Undefined if it is empty. Go's clients tell that from an empty field. */
+  readonly value: Bytes | undefined;
   readonly lease: Int64;
 };
 

@@ -98,7 +98,7 @@ function follower(
     },
     requestTimeoutMs: 1_000,
     electionMs: 100,
-    quotaBytes: 1_000,
+    quotaBytes: 2 ** 31,
     memoryFullMs: change.memoryFullMs ?? (() => 0),
     strictReconfiguration: true,
     autoCompaction: null,

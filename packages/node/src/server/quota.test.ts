@@ -77,6 +77,17 @@ test.each([
   expect([count, raised]).toEqual([accepted, reasons]);
 });
 
+test("a write's own size counts for the quota, and so do long ones that are on their way", async () => {
+  const { alarm, raised } = rig(25_000, { memoryFullMs: () => 0 });
+  const of = (bytes: number) => put("k", "v".repeat(bytes));
+  const isRefused = (bytes: number): boolean => alarm.refusalOf(of(bytes)) !== null;
+  expect([isRefused(24_000), raised]).toEqual([false, []]);
+  const failing = alarm.whilePending(of(20_000), () => Promise.reject(new Error("no leader")));
+  expect([isRefused(4_000), isRefused(5_000), raised]).toEqual([false, true, ["quota"]]);
+  await expect(failing).rejects.toThrow("no leader");
+  expect([isRefused(24_000), isRefused(25_000)]).toEqual([false, true]);
+});
+
 test("only so many long keys are on their way at once", async () => {
   const { alarm } = rig(1e9, { indexBytes: 100_000 });
   const done = Promise.resolve<StoreResult>({ ok: true, value: { type: "done" }, revision: 1 });

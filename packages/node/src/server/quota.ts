@@ -1,11 +1,11 @@
-/** Refuses writes when the data have reached their maximum size, or this process is running out of memory. */
+/** Refuses writes that would bring the data to their maximum size, or when this process is running out of memory. */
 
 import { memoryShares } from "../memory.ts";
 import type { MemberEvents, Shortage } from "./member-options.ts";
 import { PendingBytes } from "./pending-bytes.ts";
 import { alarmsOf, indexSizeOf, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
-import type { ClientCommand, MemberId, StoreCommand, StoreOp, StoreResult } from "../store/types.ts";
+import type { ClientCommand, MemberId, PutOp, StoreCommand, StoreOp, StoreResult } from "../store/types.ts";
 
 /** Whether a command can make the store larger. Such commands are refused when there is no more space. */
 function takesSpace(command: ClientCommand): boolean {
@@ -19,16 +19,22 @@ function writes(op: StoreOp): boolean {
   return op.type === "put";
 }
 
-/** Shorter keys add little to the index. */
-const LONG_KEY_BYTES = 1024;
-
-function longKeyBytesIn(command: ClientCommand | StoreOp): number {
-  if (command.type === "put") return command.key.length < LONG_KEY_BYTES ? 0 : command.key.length;
-  if (command.type === "sessionRequest") return longKeyBytesIn(command.command);
+/** The sum of `bytesOf` for a command's puts; in a transaction, for those of the larger branch. */
+function bytesIn(command: ClientCommand | StoreOp, bytesOf: (put: PutOp) => number): number {
+  if (command.type === "put") return bytesOf(command);
+  if (command.type === "sessionRequest") return bytesIn(command.command, bytesOf);
   if (command.type !== "txn") return 0;
-  const sum = (ops: readonly StoreOp[]): number => ops.reduce((all, op) => all + longKeyBytesIn(op), 0);
+  const sum = (ops: readonly StoreOp[]): number => ops.reduce((all, op) => all + bytesIn(op, bytesOf), 0);
   return Math.max(sum(command.success), sum(command.failure));
 }
+
+/** Shorter keys add little to the index. */
+const LONG_KEY_BYTES = 1024;
+/** Shorter commands don't count for the quota while they are on their way. That would slow them down, and they add little. */
+const LONG_COMMAND_BYTES = 4096;
+
+const ofLongKey = ({ key }: PutOp): number => (key.length < LONG_KEY_BYTES ? 0 : key.length);
+const ofData = ({ key, value }: PutOp): number => key.length + value.length;
 
 /** Keys that are on their way into the store may have this share of the index's limit, since no measurement has them yet. */
 const PENDING_SHARE = 1 / 4;
@@ -63,6 +69,7 @@ export class SpaceAlarm {
   #size = 0;
   #changedBytes = 0;
   readonly #pendingKeys: PendingBytes;
+  readonly #pendingData = new PendingBytes(Infinity);
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
@@ -75,7 +82,8 @@ export class SpaceAlarm {
     if (!takesSpace(command)) return null;
     const { quotaBytes, memoryFullMs, store } = this.#options;
     const fullMs = memoryFullMs();
-    if (sizeOf(store()) >= quotaBytes) return this.#refuse("quota");
+    if (sizeOf(store()) + this.#pendingData.bytes + bytesIn(command, ofData) >= quotaBytes)
+      return this.#refuse("quota");
     if (this.#isIndexFull()) return this.#refuse("index");
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
     return fullMs === 0 ? null : Promise.resolve({ revision: store().revision, ok: false, error: "noSpace" });
@@ -83,8 +91,10 @@ export class SpaceAlarm {
 
   /** Proposes a command by `propose`. @throws MemberError (by rejection) `tooManyRequests` if too many long keys are on their way */
   whilePending(command: ClientCommand, propose: () => Promise<StoreResult>): Promise<StoreResult> {
-    const bytes = longKeyBytesIn(command);
-    return bytes === 0 ? propose() : this.#pendingKeys.during(bytes, propose);
+    const keyBytes = bytesIn(command, ofLongKey);
+    const dataBytes = bytesIn(command, ofData);
+    const counted = dataBytes < LONG_COMMAND_BYTES ? propose : () => this.#pendingData.during(dataBytes, propose);
+    return keyBytes === 0 ? counted() : this.#pendingKeys.during(keyBytes, counted);
   }
 
   /** The heap would not show it in time: a deletion needs room as well, and Node keeps the longest keys outside of the heap. */
