@@ -10,10 +10,6 @@ export class PendingBytes {
     this.#bytesMax = bytesMax;
   }
 
-  get bytes(): number {
-    return this.#bytes;
-  }
-
   /** Counts `bytes` until `work` has ended. @throws MemberError (by rejection) `tooManyRequests`, or the error of `work` */
   async during<T>(bytes: number, work: () => Promise<T>): Promise<T> {
     if (this.#bytes > 0 && this.#bytes + bytes > this.#bytesMax) throw new MemberError("tooManyRequests");

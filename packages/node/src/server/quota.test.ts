@@ -77,15 +77,13 @@ test.each([
   expect([count, raised]).toEqual([accepted, reasons]);
 });
 
-test("a write's own size counts for the quota, and so do long ones that are on their way", async () => {
+test("a write's own size counts for the quota, and others that are on their way don't", () => {
   const { alarm, raised } = rig(25_000, { memoryFullMs: () => 0 });
   const of = (bytes: number) => put("k", "v".repeat(bytes));
-  const isRefused = (bytes: number): boolean => alarm.refusalOf(of(bytes)) !== null;
-  expect([isRefused(24_000), raised]).toEqual([false, []]);
-  const failing = alarm.whilePending(of(20_000), () => Promise.reject(new Error("no leader")));
-  expect([isRefused(4_000), isRefused(5_000), raised]).toEqual([false, true, ["quota"]]);
-  await expect(failing).rejects.toThrow("no leader");
-  expect([isRefused(24_000), isRefused(25_000)]).toEqual([false, true]);
+  void alarm.whilePending(of(20_000), () => new Promise(() => undefined));
+  expect([alarm.refusalOf(of(24_000)), raised]).toEqual([null, []]);
+  void alarm.refusalOf(of(25_000));
+  expect(raised).toEqual(["quota"]);
 });
 
 test("only so many long keys are on their way at once", async () => {

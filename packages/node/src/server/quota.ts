@@ -30,8 +30,6 @@ function bytesIn(command: ClientCommand | StoreOp, bytesOf: (put: PutOp) => numb
 
 /** Shorter keys add little to the index. */
 const LONG_KEY_BYTES = 1024;
-/** Shorter commands don't count for the quota while they are on their way. That would slow them down, and they add little. */
-const LONG_COMMAND_BYTES = 4096;
 
 const ofLongKey = ({ key }: PutOp): number => (key.length < LONG_KEY_BYTES ? 0 : key.length);
 const ofData = ({ key, value }: PutOp): number => key.length + value.length;
@@ -69,7 +67,6 @@ export class SpaceAlarm {
   #size = 0;
   #changedBytes = 0;
   readonly #pendingKeys: PendingBytes;
-  readonly #pendingData = new PendingBytes(Infinity);
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
@@ -82,8 +79,8 @@ export class SpaceAlarm {
     if (!takesSpace(command)) return null;
     const { quotaBytes, memoryFullMs, store } = this.#options;
     const fullMs = memoryFullMs();
-    if (sizeOf(store()) + this.#pendingData.bytes + bytesIn(command, ofData) >= quotaBytes)
-      return this.#refuse("quota");
+    // Writes on their way don't count: they may store nothing, and only an operator can clear the alarm.
+    if (sizeOf(store()) + bytesIn(command, ofData) >= quotaBytes) return this.#refuse("quota");
     if (this.#isIndexFull()) return this.#refuse("index");
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
     return fullMs === 0 ? null : Promise.resolve({ revision: store().revision, ok: false, error: "noSpace" });
@@ -91,10 +88,8 @@ export class SpaceAlarm {
 
   /** Proposes a command by `propose`. @throws MemberError (by rejection) `tooManyRequests` if too many long keys are on their way */
   whilePending(command: ClientCommand, propose: () => Promise<StoreResult>): Promise<StoreResult> {
-    const keyBytes = bytesIn(command, ofLongKey);
-    const dataBytes = bytesIn(command, ofData);
-    const counted = dataBytes < LONG_COMMAND_BYTES ? propose : () => this.#pendingData.during(dataBytes, propose);
-    return keyBytes === 0 ? counted() : this.#pendingKeys.during(keyBytes, counted);
+    const bytes = bytesIn(command, ofLongKey);
+    return bytes === 0 ? propose() : this.#pendingKeys.during(bytes, propose);
   }
 
   /** The heap would not show it in time: a deletion needs room as well, and Node keeps the longest keys outside of the heap. */

@@ -6,7 +6,7 @@ import type { NodeLog } from "./log.ts";
 import type { MemberMetrics } from "./metrics.ts";
 
 const SHORTAGES: { readonly [shortage in Shortage]: string } = {
-  quota: "the data have reached the size that --quota-backend-bytes allows",
+  quota: "a write would bring the data to the size that --quota-backend-bytes allows",
   memory:
     "this process has been short of memory for half a minute, although the data are smaller than --quota-backend-bytes",
   index:
