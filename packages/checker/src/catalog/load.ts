@@ -21,7 +21,7 @@ export async function loadSpec({ specFile }: SpecFiles): Promise<Spec> {
 
 const examined = new Set<string>();
 
-/** Only once, and only in users' own files: those of a clone come compiled, and have their types checked. */
+/** Only once, and not in installed specs or those that a clone has compiled: it would slow down their gate. */
 async function warnOfDuplicates(file: string): Promise<void> {
   if (!isMainThread || examined.has(file) || file.split(sep).includes("node_modules")) return;
   examined.add(file);

@@ -60,7 +60,7 @@ const program = new Command("npx quorate-check")
   .option("--junit <file>", "save the results in this file, in the format of JUnit, for a CI server")
   .hook("preAction", (_program, command) => {
     const { shard, results, full, junit } = command.optsWithGlobals<GateOptions>();
-    rejectInputAsOutput(command.optsWithGlobals<OutputFiles>(), command.args);
+    rejectInputAsOutput(command.optsWithGlobals<OutputFiles>(), command.name(), command.args);
     if (command.opts<{ json?: true }>().json) logToStderr();
     if (junit !== undefined && ![...DIVISIBLE, "merge"].includes(command.name())) {
       throw new UserError(EXIT.usage, `--junit is for the gate, run, mutants and merge, not for ${command.name()}.`);

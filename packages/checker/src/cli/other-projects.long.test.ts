@@ -101,9 +101,18 @@ test.for([
   expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining(`would overwrite ${file}.`)]);
 });
 
-test("an earlier diagram is replaced", async () => {
+test("earlier output is replaced", async () => {
   for (const small of ["1", "2"]) {
-    const { code } = await workplace.check("run", "./counter.ts", "--set", `small=${small}`, "--mermaid", "diagram.md");
+    const { code } = await workplace.check(
+      "run",
+      "./counter.ts",
+      "--set",
+      `small=${small}`,
+      "--mermaid",
+      "diagram.md",
+      "--trace",
+      "own.ndjson",
+    );
     expect(code).toBe(EXIT.safety);
   }
 });
@@ -118,6 +127,9 @@ test("a name that stands twice, and a model without properties, are warned of", 
     /^quorate-check: warning: twice\.ts:\d: "always" stands twice in one record, and only the last counts\.\n$/,
   );
   expect([code, stdout]).toEqual([EXIT.ok, expect.stringContaining("Warning: the model has no properties.")]);
+  expect(JSON.parse((await workplace.check("run", "twice.ts", "--json")).stdout).warnings).toEqual([
+    "the model has no properties.",
+  ]);
 });
 
 test("a table has the warnings of its models", async () => {

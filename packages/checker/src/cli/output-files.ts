@@ -8,22 +8,29 @@ const FLAGS = ["trace", "html", "svg", "mermaid", "results", "junit"] as const;
 
 export type OutputFiles = { readonly [Flag in (typeof FLAGS)[number]]?: string };
 
-/** Manifests, and recordings with their parts. */
-const INPUT = /(?:^|[./\\])manifest\.json$|\.ndjson(?:\.\d+)?$/;
+const MANIFEST = /(?:^|[./\\])manifest\.json$/;
+/** A recording, or one of its parts. */
+const RECORDING = /\.ndjson(?:\.\d+)?$/;
 
 /**
  * Who takes `--trace` for a switch gives it the name of a spec.
  *
  * @param words the command's other arguments
- * @throws UserError if the output would replace a file that this command does not write
+ * @throws UserError if the output would replace one of these, a script, a manifest, a recording or a document
  */
-export function rejectInputAsOutput(options: OutputFiles, words: readonly string[]): void {
+export function rejectInputAsOutput(options: OutputFiles, command: string, words: readonly string[]): void {
+  const isInput = (file: string): boolean =>
+    isScript(file) ||
+    MANIFEST.test(file) ||
+    (command === "recording" && RECORDING.test(file)) ||
+    words.some((word) => resolve(word) === resolve(file));
   for (const flag of FLAGS) {
     const file = options[flag];
-    if (file === undefined || !hasContent(file)) continue;
-    const isInput = isScript(file) || INPUT.test(file) || words.some((word) => resolve(word) === resolve(file));
-    if (!isInput && !(flag === "mermaid" && isDocument(file))) continue;
-    throw new UserError(EXIT.usage, `--${flag} would overwrite ${file}. After --${flag}, name a file for the output.`);
+    if (file === undefined || !hasContent(file) || !(isInput(file) || isDocument(file))) continue;
+    throw new UserError(
+      EXIT.usage,
+      `--${flag} would overwrite ${file}. That is no earlier output: name another file after --${flag}, or delete this one.`,
+    );
   }
 }
 
@@ -39,5 +46,5 @@ function hasContent(file: string): boolean {
 
 /** Markdown other than an earlier diagram. The new one would not be inserted there. */
 function isDocument(file: string): boolean {
-  return file.endsWith(".md") && !readFileSync(file, "utf8").startsWith("sequenceDiagram");
+  return file.endsWith(".md") && !/^\s*(?:$|(?:```mermaid\s+)?sequenceDiagram)/.test(readFileSync(file, "utf8"));
 }

@@ -1,6 +1,6 @@
 import { IdMap } from "./id-map.ts";
 
-/** So many calls of a predicate are watched, and later one of so many. That is slow. */
+/** Apart from each element's first call, so many are watched, and later one of so many. That is slow. */
 const WATCHED_FIRST = 4096;
 const WATCHED_EVERY = 64;
 
@@ -17,6 +17,7 @@ export class ElementSample {
     const before = Math.max(0, this.#calls.get(element));
     this.#calls.set(element, before + 1);
     const isPowerOfTwo = (before & (before - 1)) === 0;
+    if (before === 0) return true;
     return isPowerOfTwo && (++this.#turns <= WATCHED_FIRST || this.#turns % WATCHED_EVERY === 0);
   }
 }

@@ -2,6 +2,7 @@ import { keyOf } from "../properties.ts";
 import type { Outcome } from "../expectation.ts";
 import type { RunResult } from "../run.ts";
 import type { ParameterValues } from "../spec.ts";
+import { warningsOf } from "./warnings.ts";
 
 /** A run's result as one line of JSON. Scripts rely on its fields. */
 export function resultJson(
@@ -43,7 +44,7 @@ export function resultJson(
     ...(failure === null ? {} : { error: failure.error.message }),
     ...(result.reduction === null ? {} : { reduced: result.reduction.on, notReduced: result.reduction.off }),
     ...(differences.length === 0 ? {} : { differences }),
-    ...((result.missingFields ?? []).length === 0 ? {} : { warnings: result.missingFields }),
+    ...(warningsOf(result).length === 0 ? {} : { warnings: warningsOf(result) }),
     ...(isConstrained ? { constrained: true } : {}),
     collisionProbability: collisionProbability.optimistic,
   });

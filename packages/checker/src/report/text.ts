@@ -15,6 +15,7 @@ import { labelLines, settledText } from "../valency/text.ts";
 import { isEqual } from "../values/equal.ts";
 import { isComplete } from "../run.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
+import { warningsOf } from "./warnings.ts";
 
 /** With more parameters than this, a title leaves out those with default values. */
 const PARAMETERS_NAMED = 4;
@@ -235,10 +236,8 @@ export function reportCounts(console: Console, result: RunResult): void {
   );
 }
 
-/** Prints why a "holds" may mean less than it seems to. */
-export function reportWarnings(console: Console, { missingFields = [], properties }: RunResult): void {
-  const sentences = properties.length === 0 ? [...missingFields, "the model has no properties."] : missingFields;
-  for (const sentence of sentences) console.report(console.colors.yellow(`  Warning: ${sentence}`));
+export function reportWarnings(console: Console, result: RunResult): void {
+  for (const sentence of warningsOf(result)) console.report(console.colors.yellow(`  Warning: ${sentence}`));
 }
 
 /** Prints which parts of the state vary most, if a limit ended the search. */

@@ -18,8 +18,9 @@ const WATCHED_EVERY = 256;
 /** What a computed index may be, also if the list has no such item. */
 const INDEX = /^(?:[-\d].*|NaN|Infinity|null|undefined)$/;
 
-/** A record with these is the view of a node. */
+/** The view of a node has these, and its state the others. */
 const NODE_FIELDS = ["id", "up", "disk", "timers"] as const;
+const STATE_FIELDS = ["durable", "volatile"] as const;
 
 interface Missing {
   readonly reader: string;
@@ -61,7 +62,8 @@ export class MissingFields {
       if (typeof part !== "object" || part === null || part instanceof Uint8Array) return part;
       const get = (record: object, field: string | symbol): unknown => {
         if (typeof field === "string" && !(field in record)) this.#onMissing(record, field, reader, isNodeState);
-        return view(Reflect.get(record, field), field === "state" && NODE_FIELDS.every((name) => name in record));
+        const found: unknown = Reflect.get(record, field);
+        return view(found, field === "state" && hasAll(record, NODE_FIELDS) && hasAll(found, STATE_FIELDS));
       };
       const known = views.get(part) ?? new Proxy(part, { get });
       views.set(part, known);
@@ -133,6 +135,10 @@ export class MissingFields {
     const hint = Array.isArray(record) ? ON_LIST : didYouMean(field, Object.keys(record));
     this.#missing.set(key, { reader, field, says: `reads ${field}, which no state has.${hint}` });
   }
+}
+
+function hasAll(value: unknown, fields: readonly string[]): boolean {
+  return typeof value === "object" && value !== null && fields.every((field) => field in value);
 }
 
 /** Whether the reader may well expect that the field is missing. */
