@@ -149,7 +149,10 @@ describe("functions at fault", () => {
   on input the state {"n":2,"owner":{"a":0,"b":0},"seen":[]}`,
     ],
     ["not-plain", "its result is not plain data: [0].n.deep[1] is an instance of Map"],
-    ["property-not-boolean", "always property isFine threw TypeError: it returned yes instead of true or false"],
+    [
+      "property-not-boolean",
+      'always property isFine threw TypeError: it returned the text "yes" instead of true or false',
+    ],
   ])("%s: the steps that led to it, and where in the spec", async (fault, message) => {
     const { stdout, stderr, code } = await workplace.check("run", "faults.ts", "--set", `fault=${fault}`);
     expect(stdout).toContain("3. increment {by: 1}\n     n  1 -> 2\n\nAfter these steps, ");
