@@ -28,7 +28,7 @@ function faultOf(word: string): readonly [number, string] {
   return [EXIT.ok, ""];
 }
 
-test("a path that is no spec says so, and one without its ending suggests that", () => {
+test("a file that is not a spec is refused, and a missing ending is suggested", () => {
   workplace.write("notes.txt", "");
   expect(faultOf(at("notes.txt"))).toEqual([EXIT.load, expect.stringMatching(/notes\.txt is not a spec\./)]);
   expect(() => listSpecs(at("notes.txt"))).toThrow("There is no folder");

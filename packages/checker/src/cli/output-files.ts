@@ -29,7 +29,7 @@ export function rejectInputAsOutput(options: OutputFiles, command: string, words
     if (file === undefined || !hasContent(file) || !(isInput(file) || isDocument(file))) continue;
     throw new UserError(
       EXIT.usage,
-      `--${flag} would overwrite ${file}. That is no earlier output: name another file after --${flag}, or delete this one.`,
+      `--${flag} would overwrite ${file}. Name another file after --${flag}, or delete this one first.`,
     );
   }
 }
