@@ -4,7 +4,7 @@ import type { NodeId } from "../protocol.ts";
 import { advanceChosen } from "./chosen.ts";
 import { andThen } from "./effects.ts";
 import type { Accepted, HeartbeatReply, Wanted } from "./messages.ts";
-import { streamAfter, withAccepted } from "./progress.ts";
+import { matchOf, streamAfter, withAccepted } from "./progress.ts";
 import { confirmReads } from "./reads.ts";
 import { flow, flowToAll, resendLost, toEach } from "./replication.ts";
 import type { Sending } from "./replication.ts";
@@ -48,12 +48,27 @@ export function onHeartbeatReply(
       const heard = { ...progress, round: Math.max(progress.round, round) };
       return heard.type === "unknown"
         ? flow(config, state, leader, streamAfter(state, heard, held))
-        : resendLost(config, state, leader, withAccepted(heard, 0, held), round);
+        : afterHeld(config, state, leader, heard, { held, round });
     }),
     (next) => advanceChosen(config, next),
     (next) => confirmReads(config, next),
     (next) => askToTakeOver(config, next),
   );
+}
+
+/** What an acceptor holds stands for answers that were lost. Like those, it makes room for the slots that wait. */
+function afterHeld(
+  config: Config,
+  state: MultiPaxosState,
+  leader: Leader,
+  progress: Progress,
+  { held, round }: Pick<HeartbeatReply, "held" | "round">,
+): Sending {
+  const acknowledged = withAccepted(progress, 0, held);
+  const again = resendLost(config, state, leader, acknowledged, round);
+  if (matchOf(acknowledged) === matchOf(progress)) return again;
+  const more = flow(config, state, leader, again.progress);
+  return { progress: more.progress, messages: [...again.messages, ...more.messages] };
 }
 
 /** A promise that comes after phase 1 tells where to begin. */

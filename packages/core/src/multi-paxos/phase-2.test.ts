@@ -239,3 +239,15 @@ describe("a leader", () => {
     expect(leaderOf(next.state)?.progress.map(matchOf)).toEqual([2, 0]);
   });
 });
+
+test("an answer to a heartbeat that stands for lost ones lets the waiting slots go", () => {
+  const config = { ...configOf(a), inflightMax: 1 };
+  const full = after(config, leader(config), broadcast("x"), broadcast("y"), timeout("heartbeat"));
+  const { effects } = multiPaxos.step(config, full.state, from(b, 1, { type: "heartbeatReply", held: 1, round: 1 }));
+  expect(effects).toContainEqual({
+    type: "send",
+    to: b,
+    message: message(1, accept(1, [command(1, "y")])),
+    after: "now",
+  });
+});
