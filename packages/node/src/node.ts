@@ -97,7 +97,7 @@ async function firstIdentity(options: NodeOptions, ask: AskCluster): Promise<Ide
   try {
     return await newIdentity(options, ask);
   } catch (error) {
-    // If the member still runs here with another directory, nothing is lost, and nobody should replace it.
+    // If the member still runs here with another directory, its data are not lost, and the operator must not replace it.
     if (error instanceof ServedBeforeError) for (const url of options.listenPeerUrls) await demandFree(addressOf(url));
     throw error;
   }

@@ -70,7 +70,10 @@ test.for(["--trace", "--html", "--results", "--junit"])("%s does not overwrite a
   const file = `kept${flag}.ts`;
   workplace.write(file, imported);
   const { stderr, code } = await workplace.check("run", flag, file, "./counter.ts", "--set", "small=2");
-  expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining(`${flag} would overwrite ${file}.`)]);
+  expect([code, stderr]).toEqual([
+    EXIT.usage,
+    `quorate-check: ${flag} would overwrite ${file}. After ${flag}, name another file for the output.\n`,
+  ]);
   expect(readFileSync(join(workplace.folder, file), "utf8")).toBe(imported);
 });
 

@@ -13,7 +13,7 @@ const MANIFEST = /(?:^|[./\\])manifest\.json$/;
 const RECORDING = /\.ndjson(?:\.\d+)?$/;
 
 /**
- * Who takes `--trace` for a switch gives it the name of a spec.
+ * A user who takes `--trace` for a switch gives it the name of a spec.
  *
  * @param words the command's other arguments
  * @throws UserError if the output would replace one of these, a script, a manifest, a recording or a document
@@ -29,7 +29,7 @@ export function rejectInputAsOutput(options: OutputFiles, command: string, words
     if (file === undefined || !hasContent(file) || !(isInput(file) || isDocument(file))) continue;
     throw new UserError(
       EXIT.usage,
-      `--${flag} would overwrite ${file}. Name another file after --${flag}, or delete this one first.`,
+      `--${flag} would overwrite ${file}. After --${flag}, name another file for the output.`,
     );
   }
 }

@@ -16,8 +16,8 @@ export class ElementSample {
   isWatched(element: number): boolean {
     const before = Math.max(0, this.#calls.get(element));
     this.#calls.set(element, before + 1);
-    const isPowerOfTwo = (before & (before - 1)) === 0;
     if (before === 0) return true;
+    const isPowerOfTwo = (before & (before - 1)) === 0;
     return isPowerOfTwo && (++this.#turns <= WATCHED_FIRST || this.#turns % WATCHED_EVERY === 0);
   }
 }
