@@ -46,5 +46,11 @@ function hasContent(file: string): boolean {
 
 /** Markdown other than an earlier diagram. The new one would not be inserted there. */
 function isDocument(file: string): boolean {
-  return file.endsWith(".md") && !/^\s*(?:$|(?:```mermaid\s+)?sequenceDiagram)/.test(readFileSync(file, "utf8"));
+  if (!file.endsWith(".md")) return false;
+  try {
+    return !/^\s*(?:$|(?:```mermaid\s+)?sequenceDiagram)/.test(readFileSync(file, "utf8"));
+  } catch {
+    // What can't be read is not known to be a diagram.
+    return true;
+  }
 }
