@@ -67,6 +67,8 @@ export interface RunResult extends Progress {
   readonly limit: LimitName | null;
   /** Sentences on fields that functions look for in states, and that none has: these are always undefined. Also on functions that tell equal records apart by ===. */
   readonly missingFields?: readonly string[];
+  /** Sentences on options that probably check less than they seem to. Absent if there is none. */
+  readonly oddOptions?: readonly string[];
   /** Only in the result of one of several searches: from these, `missingFields` is found for all together. */
   readonly fieldsSeen?: FieldsSeen;
   /** Only there too, and only if a function depends on the order of fields. */

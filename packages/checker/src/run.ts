@@ -39,6 +39,7 @@ import type { Share } from "./workers/share.ts";
 
 export { isComplete } from "./run-result.ts";
 export type { Progress, PropertyResult, RunResult } from "./run-result.ts";
+import { oddOptionsOf } from "./odd-options.ts";
 export { SubjectError };
 
 export interface RunLimits extends Limits {
@@ -264,8 +265,10 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const found = resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
   // What a function has read before it failed is not noted.
   const tellsReads = limits.isBrief === true && isAlone && reduction === null && found.failure === null;
+  const oddOptions = oddOptionsOf(subject);
   const result: RunResult = {
     ...found,
+    ...(oddOptions.length === 0 ? {} : { oddOptions }),
     ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),
     ...(shared?.comparesOrders === true && system.fieldOrders ? { fieldOrders: ordersOf(system.fieldOrders) } : {}),
     ...(tellsReads && system instanceof ClusterSystem ? { unreadHistories: unreadIn(system) } : {}),

@@ -1,6 +1,5 @@
 /** Loads specs and mutants by path, directly from TypeScript. */
 
-import { sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { isMainThread } from "node:worker_threads";
 import { EXIT, UserError } from "../exit.ts";
@@ -10,6 +9,7 @@ import type { Spec } from "../spec.ts";
 import type { SpecFiles } from "./catalog.ts";
 import { duplicateKeysIn } from "./duplicate-keys.ts";
 import { importing } from "./importing.ts";
+import { isShipped } from "./shipped.ts";
 import { syntaxErrorFrom } from "./syntax-error.ts";
 import { withTsconfig } from "./tsconfig.ts";
 
@@ -21,12 +21,11 @@ export async function loadSpec({ specFile }: SpecFiles): Promise<Spec> {
 
 const examined = new Set<string>();
 
-/** Only once, and not in installed specs or those that a clone has compiled: it would slow down their gate. */
+/** Only once for each file. */
 async function warnOfDuplicates(file: string): Promise<void> {
-  if (!isMainThread || examined.has(file) || file.split(sep).includes("node_modules")) return;
+  if (!isMainThread || examined.has(file)) return;
   examined.add(file);
-  const { href } = pathToFileURL(file);
-  if ((await importing.urlOf(href)) !== href) return;
+  if (await isShipped(file)) return;
   // Node has loaded the file, so it does not matter if esbuild can't.
   for (const sentence of await duplicateKeysIn(file).catch(() => []))
     process.stderr.write(`quorate-check: warning: ${sentence}\n`);

@@ -14,9 +14,18 @@ export function isGitHub(environment: Environment): boolean {
 }
 
 /** The workflow command that marks a spec's file with an error. */
-export function annotationOf({ file, title, reason }: Outcome, environment: Environment): string {
+export function annotationOf(outcome: Outcome, environment: Environment): string {
+  return `::error ${placeOf(outcome, environment)}::${data(outcome.reason)}`;
+}
+
+/** The workflow command that marks a spec's file with a model's warnings. */
+export function warningAnnotationOf(outcome: Outcome, environment: Environment): string {
+  return `::warning ${placeOf(outcome, environment)}::${data((outcome.warnings ?? []).join("\n"))}`;
+}
+
+function placeOf({ file, title }: Outcome, environment: Environment): string {
   const path = relative(environment["GITHUB_WORKSPACE"] ?? ".", file);
-  return `::error file=${property(path)},title=${property(`quorate-check: ${title}`)}::${data(reason)}`;
+  return `file=${property(path)},title=${property(`quorate-check: ${title}`)}`;
 }
 
 /** Reports longer than this are cut, since GitHub rejects a summary above 1 MiB. */

@@ -49,11 +49,12 @@ function totals(outcomes: readonly Outcome[]): string {
 }
 
 function testCase(outcome: Outcome): string {
-  const { spec, title, seconds, exitCode, reason, report, notes } = outcome;
+  const { spec, title, seconds, exitCode, reason, report, notes = [], warnings = [] } = outcome;
   const start = `    <testcase classname="${escaped(spec)}" name="${escaped(title)}" time="${seconds.toFixed(3)}"`;
   if (isGood(outcome)) {
-    if (notes === undefined) return `${start}/>`;
-    return `${start}>\n      <system-out>${escaped(notes.join("\n"))}</system-out>\n    </testcase>`;
+    const lines = [...notes, ...warnings.map((sentence) => `Warning: ${sentence}`)];
+    if (lines.length === 0) return `${start}/>`;
+    return `${start}>\n      <system-out>${escaped(lines.join("\n"))}</system-out>\n    </testcase>`;
   }
   const kind = isError(exitCode) ? "error" : "failure";
   return `${start}>\n      <${kind} message="${escaped(reason).replaceAll("\n", "&#10;")}">${escaped(report)}</${kind}>\n    </testcase>`;

@@ -16,6 +16,8 @@ export interface Outcome {
   readonly report: string;
   /** Sentences on runs that were not judged, if there are any. */
   readonly notes?: readonly string[];
+  /** Sentences on why its verdict may mean less than it seems to, if there are any. */
+  readonly warnings?: readonly string[];
 }
 
 /** The outcomes so far; if some are missing, with one more that is not good, so that no server takes a part for the whole. */

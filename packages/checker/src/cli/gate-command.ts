@@ -13,6 +13,7 @@ import { judge, reasonOf } from "../expectation.ts";
 import { reportModelLine } from "../report/model-line.ts";
 import { reportTrace } from "../report/text.ts";
 import { unjudgedNotes } from "../report/unjudged.ts";
+import { warningsOf } from "../report/warnings.ts";
 import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
@@ -118,6 +119,7 @@ function reportModel(
     reason: reasonOf(result, outcome),
     seconds: result.seconds,
     notes: unjudgedNotes(result),
+    warnings: warningsOf(result),
     draw: drawingOf(result, async () => buildSpec(name, await loadSpec(files), parameters)),
   };
   reportModelLine(console, `${name}:${model}`, expect, result, outcome);

@@ -27,6 +27,7 @@ const outcome = z
     reason: z.string(),
     report: z.string(),
     notes: z.array(z.string()).exactOptional(),
+    warnings: z.array(z.string()).exactOptional(),
   })
   .exactOptional();
 

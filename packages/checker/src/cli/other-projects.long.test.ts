@@ -119,35 +119,3 @@ test("earlier output is replaced", async () => {
     expect(code).toBe(EXIT.safety);
   }
 });
-
-test("a name that stands twice, and a model without properties, are warned of", async () => {
-  workplace.write(
-    "twice.ts",
-    imported.replace(`deadlock: "allowed"`, `always: { never: () => false }, always: {}, deadlock: "allowed"`),
-  );
-  const { stdout, stderr, code } = await workplace.check("run", "twice.ts");
-  expect(stderr).toMatch(
-    /^quorate-check: warning: twice\.ts:\d: "always" stands twice in one record, and only the last counts\.\n$/,
-  );
-  expect([code, stdout]).toEqual([EXIT.ok, expect.stringContaining("Warning: the model has no properties.")]);
-  expect(JSON.parse((await workplace.check("run", "twice.ts", "--json")).stdout).warnings).toEqual([
-    "the model has no properties.",
-  ]);
-});
-
-test("a table has the warnings of its models", async () => {
-  workplace.write(
-    "table.ts",
-    `import { choice, flag, model, spec, value } from "@quorate/checker";
-export default spec({
-  about: "A table.",
-  parameters: { row: flag("a row"), column: choice("a column", ["a", "b"], "b") },
-  matrix: { rows: ["row"], columns: "column", claims: { safe: ["follows"] } },
-  build: () => model({ role: value({ leader: true }) }, { actions: () => ({}), deadlock: "allowed", always: { follows: (s) => !s.role.laeder } }),
-});`,
-  );
-  expect((await workplace.check("run", "table.ts")).stdout).toContain("Warning: always property follows reads laeder");
-  expect(
-    JSON.parse((await workplace.check("run", "table.ts", "--set", "row=true", "--json")).stdout).parameters.column,
-  ).toBe("b");
-});

@@ -19,8 +19,9 @@ import { cellOf, joinTables, matrixJson, reportMatrix, unknownCellOf } from "../
 import type { Table } from "../report/matrix.ts";
 import { reportModelLine } from "../report/model-line.ts";
 import { reportReduction } from "../report/reduction.ts";
-import { reportActions, reportCounts, reportProperties, reportTrace, titleOf, reportWarnings } from "../report/text.ts";
+import { reportActions, reportCounts, reportProperties, reportTrace, titleOf } from "../report/text.ts";
 import { unjudgedNotes } from "../report/unjudged.ts";
+import { warningsOf } from "../report/warnings.ts";
 import type { Progress, RunLimits, RunResult } from "../run.ts";
 import type { Matrix, ParameterValues, Spec } from "../spec.ts";
 import { runTogether } from "../workers/run-together.ts";
@@ -219,8 +220,7 @@ async function runOne(
     options,
   });
   if (!isBrief) reportSaved(console, traces, pictures, options.specs);
-  if (isInTable) reportWarnings(console, result);
-  else reportWhole(console, result, expect, outcome);
+  if (!isInTable) reportWhole(console, result, expect, outcome);
   const places = {
     checkpoint: place?.file ?? null,
     disk: options.disk ?? null,
@@ -237,6 +237,7 @@ async function runOne(
     reason: reasonOf(result, outcome),
     seconds: result.seconds,
     notes: unjudgedNotes(result),
+    warnings: warningsOf(result),
     draw: drawingOf(result, () => buildSpec(title, spec, parameters)),
   };
   return { verdict, result };

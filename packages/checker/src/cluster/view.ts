@@ -63,6 +63,8 @@ export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenP
     lateList({
       name: "nodes",
       read: () => nodeReads.map((_, node) => nodeAt(node)),
+      explain: (field) =>
+        system.nodeNames.some((name) => name === field) ? `It is a list: use node("${field}").` : null,
       project: (read) => (isProjection<NodeView<Signature>>(read) && !context.readsWhole() ? projected(read) : null),
     }),
   );

@@ -81,6 +81,8 @@ export interface ListSource<T> {
   select?(predicate: unknown, satisfied: boolean): readonly T[] | null;
   /** The results of a projection for all items; null if the function is not one. */
   project?(read: unknown): readonly unknown[] | null;
+  /** Why the list lacks a field, if there is more to say than a similar name; else null. */
+  explain?(field: string): string | null;
   /** Additional fields beside those of any list. */
   readonly own?: object;
 }
@@ -117,6 +119,8 @@ class LateList<T> implements ProxyHandler<T[]> {
     // Array methods run on the array itself, which is faster.
     if (typeof found === "function" && field !== "constructor") return found.bind(items) as unknown;
     if (found === undefined && typeof field === "string" && !PROBES.has(field) && !/^-?\d+$/.test(field)) {
+      const why = this.#source.explain?.(field) ?? null;
+      if (why !== null) insist(new TypeError(`${this.#source.name} has no ${field}. ${why}`));
       reject(this.#source.name, field, [...Object.keys(own ?? {}), ...Object.getOwnPropertyNames(Array.prototype)], []);
     }
     return found;

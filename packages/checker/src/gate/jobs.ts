@@ -7,6 +7,7 @@ import { readManifest } from "../catalog/catalog.ts";
 import { loadMutants, loadSpec } from "../catalog/load.ts";
 import { gateSettings, setting } from "../catalog/settings.ts";
 import type { Setting } from "../catalog/settings.ts";
+import { isShipped } from "../catalog/shipped.ts";
 import { loadMutantSpec } from "../mutants/load-mutant.ts";
 import type { Linker } from "../mutants/linker.ts";
 import type { Mutant } from "../mutants/mutant.ts";
@@ -26,7 +27,14 @@ import type { Search } from "./unedited.ts";
 
 export type Job = Pick<RunLimits, "isBrief"> &
   (
-    | { readonly type: "model"; readonly files: SpecFiles; readonly setting: Setting; readonly reduce: boolean }
+    | {
+        readonly type: "model";
+        readonly files: SpecFiles;
+        readonly setting: Setting;
+        readonly reduce: boolean;
+        /** By default false. */
+        readonly noticesMissingFields?: boolean;
+      }
     | { readonly type: "mutant"; readonly files: SpecFiles; readonly mutant: Mutant }
   );
 
@@ -38,8 +46,10 @@ export function briefly(job: Job): Job {
 /** The gate models of a spec, reduced where the manifest has the counts for it; with `isFull`, none is. */
 export async function modelJobs(files: SpecFiles, isFull: boolean): Promise<readonly Job[]> {
   const settings = gateSettings(await loadSpec(files), readManifest(files), files.name);
+  const noticesMissingFields = !(await isShipped(files.specFile));
   return settings.map((found) => {
-    return { type: "model", files, setting: found, reduce: !isFull && found.expect?.reduced !== undefined };
+    const reduce = !isFull && found.expect?.reduced !== undefined;
+    return { type: "model", files, setting: found, reduce, noticesMissingFields };
   });
 }
 
@@ -125,7 +135,7 @@ function isBroken({ verdict }: PropertyResult): boolean {
   return verdict === "violated" || verdict === "unreached";
 }
 
-/** The gate reports no warnings. */
+/** No warnings are reported for a mutant. */
 const LIMITS: RunLimits = { noticesMissingFields: false };
 
 /** What the jobs of a run have in common, and so need not do again. */
@@ -155,7 +165,8 @@ export async function doJob(
   const usual = { ...LIMITS, isBrief: job.isBrief ?? false };
   if (job.type === "model") {
     const { parameters, expect } = job.setting;
-    const limits = { ...usual, ...roomFor(expect), reduce: job.reduce };
+    const { reduce, noticesMissingFields = false } = job;
+    const limits = { ...usual, ...roomFor(expect), reduce, noticesMissingFields };
     const result = await runSpec(jobTitle(job), original, parameters, limits, { onProgress, engines });
     return { parameters, result, breaksUnedited: false };
   }

@@ -16,7 +16,7 @@ import type { Table } from "../report/matrix.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import type { Diagram } from "../diagram/diagram.ts";
-import { annotationOf, appendSummary, isGitHub } from "../ci/github.ts";
+import { annotationOf, appendSummary, isGitHub, warningAnnotationOf } from "../ci/github.ts";
 import { writeJunit } from "../ci/junit.ts";
 import { withMissing } from "../ci/outcome.ts";
 import type { Outcome } from "../ci/outcome.ts";
@@ -86,6 +86,7 @@ export interface Verdict {
   readonly seconds: number;
   /** Sentences on runs that were not judged. */
   readonly notes?: readonly string[];
+  readonly warnings?: readonly string[];
   /** Draws the counterexample, if it has one. */
   readonly draw?: (() => Promise<Diagram>) | null;
 }
@@ -193,17 +194,22 @@ export class ShardRun {
   }
 
   /** Everything reported since the last call belongs to this piece of work. */
-  end(index: number, { exitCode, reason, seconds, notes = [], draw = null }: Verdict, table?: Table): void {
+  end(
+    index: number,
+    { exitCode, reason, seconds, notes = [], warnings = [], draw = null }: Verdict,
+    table?: Table,
+  ): void {
     const { title, spec, file } = this.#all[index] as Work;
     const report = this.#lines.join("\n");
     this.#lines = [];
-    const noted = notes.length === 0 ? {} : { notes };
+    const noted = { ...(notes.length === 0 ? {} : { notes }), ...(warnings.length === 0 ? {} : { warnings }) };
     const outcome = { spec, file: relative(".", file), title, exitCode, seconds, reason, report, ...noted };
     this.#results.push({ index, exitCode, report, outcome, ...(table === undefined ? {} : { table }) });
     if (exitCode !== EXIT.ok && isGitHub(process.env)) {
       this.console.note(annotationOf(outcome, process.env));
       if (draw !== null) this.#drawings.set(title, draw);
     }
+    if (warnings.length > 0 && isGitHub(process.env)) this.console.note(warningAnnotationOf(outcome, process.env));
     // The process may be killed before its end.
     this.#saveJunit();
     this.#save();

@@ -5,8 +5,9 @@ import type { RunResult } from "../run.ts";
 import { count } from "./console.ts";
 import type { Console } from "./console.ts";
 import { unjudgedNotes } from "./unjudged.ts";
+import { warningsOf } from "./warnings.ts";
 
-/** Prints a model's result on one line, and below it what is not as expected or was not judged. */
+/** Prints a model's result on one line, and below it what is not as expected or was not judged, and its warnings. */
 export function reportModelLine(
   console: Console,
   title: string,
@@ -23,4 +24,5 @@ export function reportModelLine(
   console.report(`${mark}  ${title.padEnd(58)} ${verdict}  ${colors.dim(`${counts}, ${result.seconds.toFixed(2)} s`)}`);
   for (const difference of differences) console.report(colors.red(`        ${difference}`));
   for (const note of unjudgedNotes(result)) console.report(colors.dim(`        ${note}`));
+  for (const sentence of warningsOf(result)) console.report(colors.yellow(`        Warning: ${sentence}`));
 }

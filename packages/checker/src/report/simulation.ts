@@ -27,6 +27,7 @@ export function reportSimulation(console: Console, result: SimulationResult, com
     `  ${seconds.toFixed(2)} s, ${count(Math.round(steps / Math.max(seconds, 1e-3)))} steps a second; ` +
       `${count(runs)} runs ended, ${count(steps)} steps, ${count(distinct)} distinct states`,
   );
+  for (const sentence of result.warnings ?? []) console.report(colors.yellow(`  Warning: ${sentence}`));
   if (found === null) {
     console.report(
       runs + steps === 0
@@ -68,7 +69,7 @@ export function simulationJson(
   spec: string,
   model: string,
   parameters: ParameterValues,
-  { runs, steps, distinct, seconds, properties, failure, found, coverage }: SimulationResult,
+  { runs, steps, distinct, seconds, properties, failure, found, coverage, warnings }: SimulationResult,
   traceFiles: ReadonlyMap<string, string>,
   pictures: ReadonlyMap<string, object>,
 ): string {
@@ -90,5 +91,6 @@ export function simulationJson(
     ...(found === null ? {} : { seed: found.seed }),
     ...(failure === null ? {} : { error: failure.error.message }),
     coverage,
+    ...(warnings === undefined ? {} : { warnings }),
   });
 }

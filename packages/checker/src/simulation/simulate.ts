@@ -10,6 +10,7 @@ import { strayTimeout } from "../cluster/timers.ts";
 import type { Part, System } from "../engine/system.ts";
 import { isHeapFull } from "../heap.ts";
 import type { Model } from "../model/model.ts";
+import { oddOptionsOf } from "../odd-options.ts";
 import { keyOf } from "../properties.ts";
 import type { PropertyId } from "../properties.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
@@ -59,6 +60,8 @@ export interface SimulationResult extends SimulationProgress {
   /** The seed of the run that ended the simulation, and its number of steps before its trace was shortened. */
   readonly found: { readonly seed: number; readonly steps: number } | null;
   readonly coverage: readonly Coverage[];
+  /** Sentences on why these runs may show less than they seem to. Absent if there is none, or if something broke. */
+  readonly warnings?: readonly string[];
 }
 
 const STEPS_MAX = 500;
@@ -133,13 +136,21 @@ export async function simulateWith(
   const isToShorten = fault !== null && late === null;
   const shortest = isToShorten ? await shortestOf(shorterPaths(system, path, fault), watchdog, mayGoOn) : null;
   const trace = fault === null ? null : traceOfPath(system, shortest ?? path);
+  const warnings = fault === null ? warningsOf(subject, system) : [];
   return {
     ...progress(),
+    ...(warnings.length === 0 ? {} : { warnings }),
     properties: propertiesOf(system, runs.reached, fault, trace, watchdog),
     failure: fault?.type === "failed" ? { error: fault.error, trace: trace ?? [] } : null,
     found: fault === null ? null : { seed: runs.seed, steps: path.length - 1 },
     coverage: coverage.entries,
   };
+}
+
+function warningsOf(subject: Cluster | Model, { missingFields }: System): readonly string[] {
+  // A state that no run has reached may have such a field.
+  const ofFields = (missingFields?.sentences() ?? []).map((sentence) => `in these runs, ${sentence}`);
+  return [...ofFields, ...oddOptionsOf(subject)];
 }
 
 /** @throws SubjectError if the constraint lets no initial state be explored */

@@ -115,6 +115,24 @@ test("a field of the disk that is read of the whole state is reported", async ()
   ]);
 });
 
+test.for<readonly [read: (node: Untyped) => unknown, warning: string]>([
+  [(node) => node["state"]?.["volatile"]?.["count"], "count of a node's volatile, which lacks it. It is in durable."],
+  [(node) => node["state"]?.["durable"]?.["seen"], "seen of a node's durable, which lacks it. It is in volatile."],
+  [(node) => node["disk"]?.["seen"], "seen of a node's disk, which lacks it. It is in state.volatile."],
+])("a field that is read of the wrong part of a node is reported (%#)", async ([read, warning]) => {
+  const holds = ({ nodes }: ClusterState<CountSignature>): boolean =>
+    nodes.every((node) => read(node as unknown as Untyped) === undefined);
+  const { missingFields } = await run(countingCluster({ always: { holds }, faults: { crashRecovery: 1 } }));
+  expect(missingFields).toEqual([`always property holds reads ${warning}`]);
+});
+
+test("a node's name as a field of the list of nodes is an error that says how to get the node", async () => {
+  const holds = ({ nodes }: ClusterState<CountSignature>): boolean =>
+    (nodes as unknown as Untyped)["left"] !== undefined;
+  const { failure } = await run(countingCluster({ always: { holds } }));
+  expect(failure?.error.message).toContain('nodes has no left. It is a list: use node("left").');
+});
+
 test("a misspelt field is reported in a kind of item that comes late", async () => {
   const talk = model(
     { n: value<number>(0), sent: setOf<{ readonly [field: string]: string | number }>() },

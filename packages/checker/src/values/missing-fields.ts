@@ -22,6 +22,9 @@ const INDEX = /^(?:[-\d].*|NaN|Infinity|null|undefined)$/;
 const NODE_FIELDS = ["id", "up", "disk", "timers"] as const;
 const STATE_FIELDS = ["durable", "volatile"] as const;
 
+/** Where a record is: it is a node's state, or one of the two parts that are easily mixed up, or null for anywhere else. */
+type Place = "state" | { readonly name: string; readonly otherName: string; readonly other: unknown } | null;
+
 interface Missing {
   readonly reader: string;
   /** The warning holds only if no state has this field. Null if it holds anyway. */
@@ -58,18 +61,18 @@ export class MissingFields {
   /** A view of a plain value that notes which missing fields `reader` reads. */
   watched<T>(value: T, reader: string): T {
     const views = new Map<object, unknown>();
-    const view = (part: unknown, isNodeState: boolean): unknown => {
+    const view = (part: unknown, place: Place): unknown => {
       if (typeof part !== "object" || part === null || part instanceof Uint8Array) return part;
       const get = (record: object, field: string | symbol): unknown => {
-        if (typeof field === "string" && !(field in record)) this.#onMissing(record, field, reader, isNodeState);
+        if (typeof field === "string" && !(field in record)) this.#onMissing(record, field, reader, place);
         const found: unknown = Reflect.get(record, field);
-        return view(found, field === "state" && hasAll(record, NODE_FIELDS) && hasAll(found, STATE_FIELDS));
+        return view(found, placeOf(record, place, field, found));
       };
       const known = views.get(part) ?? new Proxy(part, { get });
       views.set(part, known);
       return known;
     };
-    return view(value, false) as T;
+    return view(value, null) as T;
   }
 
   /** Now and then calls a function once more, to note the missing fields that it reads in `inputs`. */
@@ -123,18 +126,35 @@ export class MissingFields {
     for (const [key, missing] of saved) this.#missing.set(key, missing);
   }
 
-  #onMissing(record: object, field: string, reader: string, isNodeState: boolean): void {
+  #onMissing(record: object, field: string, reader: string, place: Place): void {
     const key = `${reader} ${field}`;
     if (this.#missing.has(key) || isProbe(record, field)) return;
-    if (isNodeState) {
+    if (place === "state") {
       // Other fields are one level further down, so it does not matter that they occur.
       const says = `reads ${field} of a node's state, which has only durable and volatile.`;
+      this.#missing.set(key, { reader, field: null, says });
+      return;
+    }
+    if (place !== null && hasAll(place.other, [field]) && !Array.isArray(place.other)) {
+      const says = `reads ${field} of a node's ${place.name}, which lacks it. It is in ${place.otherName}.`;
       this.#missing.set(key, { reader, field: null, says });
       return;
     }
     const hint = Array.isArray(record) ? ON_LIST : didYouMean(field, Object.keys(record));
     this.#missing.set(key, { reader, field, says: `reads ${field}, which no state has.${hint}` });
   }
+}
+
+/** The place of what was found in a field of a record. */
+function placeOf(record: object, place: Place, field: string | symbol, found: unknown): Place {
+  if (place === "state" && (field === "durable" || field === "volatile")) {
+    const otherName = field === "durable" ? "volatile" : "durable";
+    return { name: field, otherName, other: Reflect.get(record, otherName) };
+  }
+  if ((field !== "state" && field !== "disk") || !hasAll(record, NODE_FIELDS)) return null;
+  if (field === "state") return hasAll(found, STATE_FIELDS) ? "state" : null;
+  const { state } = record as { readonly state?: { readonly volatile?: unknown } | null };
+  return { name: "disk", otherName: "state.volatile", other: state?.volatile };
 }
 
 function hasAll(value: unknown, fields: readonly string[]): boolean {

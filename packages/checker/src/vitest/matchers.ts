@@ -94,7 +94,7 @@ export async function toHold(this: unknown, received: unknown, options: HoldOpti
   if (ofRuns !== undefined) {
     throw new TypeError(`${ofRuns.name} is about whole runs, so it needs all states: leave out depthMax.`);
   }
-  for (const sentence of result.missingFields ?? []) process.emitWarning(sentence);
+  for (const sentence of [...(result.missingFields ?? []), ...(result.oddOptions ?? [])]) process.emitWarning(sentence);
   // Otherwise a test of one such property would pass without a state that it is about.
   const isUntested = result.properties.some(
     ({ kind, verdict }) =>

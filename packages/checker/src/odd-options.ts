@@ -1,0 +1,29 @@
+/** Options that are valid, and probably check less than their author thinks. */
+
+import type { Cluster } from "./cluster/cluster.ts";
+import type { Model } from "./model/model.ts";
+
+type Functions = { readonly [name: string]: { readonly length: number } | undefined };
+
+/** A sentence for each such option. */
+export function oddOptionsOf(subject: Cluster | Model): readonly string[] {
+  const ofSteps = ignoringAfter("step", subject.options.step);
+  if (subject.kind === "model") return ofSteps;
+  return [...ofSteps, ...ignoringAfter("nodeSteps", subject.options.nodeSteps), ...idleCrashes(subject.options)];
+}
+
+/** Such a function never sees a state in which a run ends. */
+function ignoringAfter(option: string, properties: Functions = {}): readonly string[] {
+  return Object.keys(properties)
+    .filter((name) => properties[name]?.length === 1)
+    .map(
+      (name) =>
+        `${option}.${name} takes one argument, so it sees only the state before a step. What holds in each state belongs under always.`,
+    );
+}
+
+function idleCrashes({ faults = {} }: Cluster["options"]): readonly string[] {
+  const { mayCrash, crashStop = 0, crashRecovery = 0 } = faults;
+  const isIdle = mayCrash?.length === 0 && (crashStop !== 0 || crashRecovery !== 0);
+  return isIdle ? ["faults.mayCrash is empty, so no node crashes. Leave it out to let all of them crash."] : [];
+}
