@@ -9,6 +9,7 @@ import { afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { tlsOf, makeCa, makePair } from "../../security/fixture.ts";
 import type { Pair } from "../../security/fixture.ts";
 import type { TlsIdentity } from "../../security/tls.ts";
+import { PacedWork } from "../../sockets/paced-work.ts";
 import { UNLIMITED_ROOM } from "../testing/unlimited.ts";
 import { framed } from "./frames.ts";
 import { openHttp2 } from "./http2.ts";
@@ -105,7 +106,7 @@ test("a handshake that takes too long ends its connection", async () => {
  * Clients that the server has accepted, with what they send `early`. All of them then send something that is not TLS, which its
  * handshake notices at once.
  */
-async function crowdAt(transport: Transport, count: number, early = ""): Promise<void> {
+async function crowdAt(transport: Transport, count: number, early = ""): Promise<readonly Socket[]> {
   const port = transport.addresses[0]?.port ?? 0;
   const clients = Array.from({ length: count }, () => connectSocket(port, "127.0.0.1").on("error", () => undefined));
   onTestFinished(() => clients.forEach((client) => client.destroy()));
@@ -113,6 +114,7 @@ async function crowdAt(transport: Transport, count: number, early = ""): Promise
   for (const client of clients) client.write(early, "hex");
   expect(await echo(transport, null)).toBe("echo");
   for (const client of clients) client.write("no hello of TLS");
+  return clients;
 }
 
 test.for([
@@ -130,6 +132,24 @@ test.for([
     expect(turnedAway.length - before).toBeLessThanOrEqual(4);
   }
   expect(await late).toBe("echo");
+  await transport.close(0);
+});
+
+test("clients that leave while they wait for their handshakes take no turn from others", async () => {
+  const transport = await open({});
+  const line = { joined: 0, served: 0 };
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with its own `this` below
+  const { add } = PacedWork.prototype;
+  const counted = vi.spyOn(PacedWork.prototype, "add").mockImplementation(function (this: PacedWork, work) {
+    line.joined += 1;
+    return add.call(this, () => ((line.served += 1), work()));
+  });
+  onTestFinished(() => counted.mockRestore());
+  const clients = await crowdAt(transport, 200);
+  while (line.joined < 200) await turn();
+  for (const client of clients) client.resetAndDestroy();
+  expect(await echo(transport, null)).toBe("echo");
+  expect(line.served).toBeLessThan(100);
   await transport.close(0);
 });
 
