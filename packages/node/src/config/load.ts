@@ -57,7 +57,8 @@ export function loadOptions(sources: Sources): { readonly options: NodeOptions; 
     );
   for (const problem of together) if (!isAbout(problem, unreadable, label)) problems.push(problem);
   if (resolved === null || problems.length > 0) throw new ConfigError(problems);
-  return { options: resolved, warnings: unknownVariables(sources.environment) };
+  const warnings = [...unknownVariables(sources.environment), ...etcdVariables(sources.environment, given, path)];
+  return { options: resolved, warnings };
 }
 
 function fromFlags(flags: Sources["flags"]): readonly Given[] {
@@ -123,4 +124,22 @@ function unknownVariables(environment: Sources["environment"]): readonly string[
   return Object.keys(environment)
     .filter((key) => key.startsWith("QUORATE_") && !known.has(key) && !OTHER_VARIABLES.has(key))
     .map((key) => `The variable ${key} belongs to no flag and is ignored.${didYouMean(key, [...known])}`);
+}
+
+/** A member that is started with etcd's environment would use defaults in silence, such as that of no client certificates. */
+function etcdVariables(
+  environment: Sources["environment"],
+  given: ReadonlyMap<FlagName, Given>,
+  configFile: string | null,
+): readonly string[] {
+  const unset = [
+    ...FLAG_NAMES.filter((name) => !given.has(name)),
+    ...((configFile ?? "") === "" ? ["config-file"] : []),
+  ];
+  return unset.map(variableOf).flatMap((own) => {
+    const etcds = own.replace("QUORATE_", "ETCD_");
+    return (environment[etcds] ?? "") === ""
+      ? []
+      : [`The variable ${etcds} is etcd's and is ignored. Set ${own} instead.`];
+  });
 }
