@@ -193,6 +193,13 @@ export function emptyCursor(): FingerprintedCursor {
   return { words: new Int32Array(0), at: 0, length: 0, lo: 0, hi: 0, notes: new Notes() };
 }
 
+/** Points a cursor at a state. `Object.assign` takes many times as long. */
+export function move(cursor: Cursor, { words, at, length }: Cursor): void {
+  cursor.words = words;
+  cursor.at = at;
+  cursor.length = length;
+}
+
 /** The first predicate that is false in the system's current states, or null. */
 export function firstFalse(predicates: readonly Predicate[]): Predicate | null {
   for (const predicate of predicates) if (!predicate.test()) return predicate;

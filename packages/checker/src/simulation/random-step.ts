@@ -4,9 +4,11 @@ import { EverySuccessor } from "../engine/every-successor.ts";
 import { tooMany } from "../engine/fault.ts";
 import type { FingerprintedCursor, System } from "../engine/system.ts";
 import { emptyCursor, firstFalse } from "../engine/system.ts";
+import { NO_NOTES } from "../engine/notes.ts";
 import type { Notes } from "../engine/notes.ts";
 import { Quiescence } from "../engine/quiescence.ts";
 import { SUCCESSORS_MAX } from "../engine/trace-log.ts";
+import type { Successor } from "../trace/trace.ts";
 import { scrambled } from "../values/hash.ts";
 
 /** Actions are up to 2^6 times as likely as others. */
@@ -38,6 +40,10 @@ export class RandomStep extends EverySuccessor {
   #seed = 0;
   /** By action. */
   #weights: number[] = [];
+  /** By action: the code points of its name. */
+  readonly #names = new Map<number, readonly number[]>();
+  /** The initial state, if there is only one. Runs are short, and it takes as long as several steps to compute it. */
+  #beginning: Successor | null = null;
   /** A number for each step of a run. */
   #draw = 0;
   #least = Number.POSITIVE_INFINITY;
@@ -65,10 +71,23 @@ export class RandomStep extends EverySuccessor {
     this.#least = Number.POSITIVE_INFINITY;
     this.#draw = scrambled(this.#draw + 1);
     this.#among = isInitial ? "initial states" : "successors";
-    if (isInitial) this.#system.initial(this);
+    if (isInitial) this.#chooseInitial();
     else this.#system.successors(this);
     this.#among = null;
     return this.count > 0;
+  }
+
+  #chooseInitial(): void {
+    if (this.#beginning === null) {
+      this.#system.initial(this);
+      const { chosen } = this;
+      if (this.count === 1) this.#beginning = { ...chosen, words: chosen.words.slice(0, chosen.length) };
+      return;
+    }
+    const { words, length, lo, hi, action, detail } = this.#beginning;
+    this.reserve(length);
+    this.words.set(words);
+    this.emit(length, lo, hi, NO_NOTES, action, detail);
   }
 
   /** The error for a choice that was stopped when it had seen more states than a search allows, or null. */
@@ -88,7 +107,12 @@ export class RandomStep extends EverySuccessor {
     this.#least = time;
     const { chosen } = this;
     const spare = chosen.words;
-    Object.assign(chosen, { words: this.words, at: 0, length, lo, hi, action, detail });
+    chosen.words = this.words;
+    chosen.length = length;
+    chosen.lo = lo;
+    chosen.hi = hi;
+    chosen.action = action;
+    chosen.detail = detail;
     chosen.notes.histories = notes.histories;
     this.words = spare;
     return true;
@@ -99,12 +123,18 @@ export class RandomStep extends EverySuccessor {
     if (known !== undefined) return known;
     let hash = this.#seed;
     // By name, since an action's number depends on what was met before.
-    for (const letter of this.#system.describeAction(action, detail).name) {
-      hash = scrambled(hash ^ (letter.codePointAt(0) ?? 0));
-    }
-    const weight = 2 ** -((hash >>> 0) % (WEIGHT_BITS + 1));
+    for (const letter of this.#nameOf(action, detail)) hash = scrambled(hash ^ letter);
+    const weight = 1 / (1 << ((hash >>> 0) % (WEIGHT_BITS + 1)));
     if (action >= 0) this.#weights[action] = weight;
     return weight;
+  }
+
+  #nameOf(action: number, detail: number): readonly number[] {
+    const known = this.#names.get(action);
+    if (known !== undefined) return known;
+    const name = Array.from(this.#system.describeAction(action, detail).name, (letter) => letter.codePointAt(0) ?? 0);
+    this.#names.set(action, name);
+    return name;
   }
 
   /** The property of node steps that the successor in `words` breaks, if any. */

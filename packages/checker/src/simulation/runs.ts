@@ -2,10 +2,11 @@
 
 import { brokenBeginning, PropertyEvaluator } from "../engine/property-evaluator.ts";
 import { Quiescence } from "../engine/quiescence.ts";
-import { firstFalse } from "../engine/system.ts";
+import { firstFalse, move } from "../engine/system.ts";
 import type { System } from "../engine/system.ts";
 import { VisitedSet } from "../engine/visited-set.ts";
 import type { PropertyId } from "../properties.ts";
+import { enter } from "../trace/trace.ts";
 import { EvaluationError, ImpureError } from "../values/purity.ts";
 import { RandomStep } from "./random-step.ts";
 import type { Move } from "./path.ts";
@@ -111,7 +112,7 @@ export class Runs {
     const { chosen, broken } = this.#step;
     const { words, length, lo, hi, action, detail } = chosen;
     this.path.push({ action, detail, lo, hi });
-    Object.assign(system.to, { words, at: 0, length });
+    move(system.to, chosen);
     if (!isInitial) {
       if (broken !== null) return this.#violate({ kind: "step", name: broken, isOfNode: true });
       const step = firstFalse(system.step);
@@ -126,8 +127,8 @@ export class Runs {
     this.hasEntered = true;
     if (this.#visited.size < this.#countedMax) this.#countState(lo, hi);
     if (length > this.#words.length) this.#words = new Int32Array(2 * length);
-    this.#words.set(words.subarray(0, length));
-    Object.assign(system.from, { words: this.#words, at: 0, length, lo, hi });
+    for (let word = 0; word < length; word++) this.#words[word] = words[word] as number;
+    enter(system, { words: this.#words, at: 0, length, lo, hi });
     system.from.notes.histories = chosen.notes.histories;
     return true;
   }

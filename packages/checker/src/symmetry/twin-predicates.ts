@@ -1,6 +1,7 @@
 import type { Cursor } from "../engine/frontier.ts";
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
 import { REMAINDER, slotsOf } from "../engine/reads.ts";
+import { move } from "../engine/system.ts";
 import type { Predicate, StatePredicate, System } from "../engine/system.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
 import { lastCall } from "../values/purity.ts";
@@ -281,10 +282,4 @@ function valueAt({ words, at }: Cursor, slot: number): number {
 
 function positionOf({ words, at, length }: Cursor): Cursor {
   return { words, at, length };
-}
-
-function move(cursor: Cursor, { words, at, length }: Cursor): void {
-  cursor.words = words;
-  cursor.at = at;
-  cursor.length = length;
 }

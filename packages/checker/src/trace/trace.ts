@@ -2,8 +2,9 @@
 
 import { EverySuccessor } from "../engine/every-successor.ts";
 import type { Cursor } from "../engine/frontier.ts";
-import { NO_NOTES } from "../engine/notes.ts";
+import { wake } from "../engine/notes.ts";
 import type { Notes } from "../engine/notes.ts";
+import { move } from "../engine/system.ts";
 import type { ActionDescription, Sink, StateDescription, System } from "../engine/system.ts";
 
 /** One state of a path, with the action that led to it; the initial state has none. */
@@ -59,9 +60,12 @@ export function collected(emit: (sink: Sink) => void): readonly Successor[] {
 
 /** Moves the system to a state, whose successors it then computes. */
 export function enter(system: System, state: KeptState): void {
-  const { words, at, length, lo, hi } = state;
-  Object.assign(system.from, { words, at, length, lo, hi });
-  Object.assign(system.from.notes, NO_NOTES);
+  const { from } = system;
+  move(from, state);
+  from.lo = state.lo;
+  from.hi = state.hi;
+  wake(from.notes);
+  from.notes.histories = 0;
 }
 
 /** The first successor, or initial state, that is wanted. Stops there, since functions for later ones may throw. */
