@@ -40,7 +40,8 @@ export class KeyedSystem extends Layer<System> {
 
   override get size(): number {
     if (!this.#isCounted) return 1;
-    this.#keys.look(this.from);
+    if (this.#keys.enter === undefined) this.#keys.look(this.from);
+    else this.#keys.enter(this.from);
     return this.#keys.size;
   }
 

@@ -19,4 +19,6 @@ export interface StateKeys {
   readonly needsAll: boolean;
   /** Computes the key of a state. */
   look(state: Cursor): void;
+  /** In place of `look` for the state that is expanded next, of which only the size is needed. */
+  enter?(state: Cursor): void;
 }

@@ -22,10 +22,11 @@ export class Orbits implements StateKeys {
   readonly #places: readonly PlaceImages[];
   readonly #slots: number;
   readonly #count: number;
-  /** The state that following ones are compared with, and its fingerprints. */
+  /** A copy of the state that following ones are compared with, its fingerprints, and the size of its orbit. */
   readonly #from: Cursor = { words: new Int32Array(0), at: 0, length: 0 };
   readonly #fromLo: Int32Array;
   readonly #fromHi: Int32Array;
+  #fromSize = 1;
 
   /** @param count how many of the permutations count; 1 for nothing but a state's own fingerprint */
   constructor(images: Images, count: number = images.count) {
@@ -44,41 +45,57 @@ export class Orbits implements StateKeys {
     this.#from.length = 0;
   }
 
-  /** Finds the orbit of a state whose successors follow. Its words must stay as they are until the next such call. */
-  begin({ words, at, length }: Cursor): void {
+  /** Finds the orbit of a state whose successors follow. */
+  begin(state: Cursor): void {
+    this.beginWithout();
+    this.enter(state);
+  }
+
+  /** The same for a state that has much in common with the last such one, as in the order of a search. Only `size` is its result. */
+  enter(state: Cursor): void {
+    if (this.#isFrom(state)) {
+      this.size = this.#fromSize;
+      return;
+    }
+    this.look(state);
+    const { words, at, length } = state;
     const from = this.#from;
-    from.words = words;
-    from.at = at;
+    if (length > from.words.length) from.words = new Int32Array(2 * length);
+    for (let word = 0; word < length; word++) from.words[word] = words[at + word] as number;
     from.length = length;
-    for (let index = 0; index < this.#count; index++) this.sumsLo[index] = this.sumsHi[index] = 0;
-    for (let word = 0; word < length; word++) this.#add(Math.min(word, this.#slots), words[at + word] as number);
     copy(this.sumsLo, this.#fromLo);
     copy(this.sumsHi, this.#fromHi);
-    this.#finish();
+    this.#fromSize = this.size;
+  }
+
+  #isFrom({ words, at, length }: Cursor): boolean {
+    const from = this.#from;
+    if (length === 0 || length !== from.length) return false;
+    for (let word = 0; word < length; word++) if (words[at + word] !== from.words[word]) return false;
+    return true;
   }
 
   /** Finds the orbit of a successor, which has most parts in common with the state of `begin`. */
   look({ words, at, length }: Cursor): void {
-    const { words: before, at: beforeAt, length: beforeLength } = this.#from;
-    if (beforeLength === 0) {
-      this.begin({ words, at, length });
-      return this.beginWithout();
-    }
+    const { words: before, length: beforeLength } = this.#from;
     const slots = this.#slots;
+    if (beforeLength === 0) {
+      for (let index = 0; index < this.#count; index++) this.sumsLo[index] = this.sumsHi[index] = 0;
+      for (let word = 0; word < length; word++) this.#add(Math.min(word, slots), words[at + word] as number);
+      return this.#finish();
+    }
     copy(this.#fromLo, this.sumsLo);
     copy(this.#fromHi, this.sumsHi);
     for (let slot = 0; slot < slots; slot++) {
-      const old = before[beforeAt + slot] as number;
+      const old = before[slot] as number;
       const next = words[at + slot] as number;
-      if (old === next) continue;
-      this.#subtract(slot, old);
-      this.#add(slot, next);
+      if (old !== next) this.#replace(slot, old, next);
     }
     // Both bags are in ascending order.
     let left = slots;
     let right = slots;
     while (left < beforeLength || right < length) {
-      const old = left < beforeLength ? (before[beforeAt + left] as number) : END;
+      const old = left < beforeLength ? (before[left] as number) : END;
       const next = right < length ? (words[at + right] as number) : END;
       if (old <= next) left++;
       if (next <= old) right++;
@@ -86,6 +103,17 @@ export class Orbits implements StateKeys {
       if (next < old) this.#add(slots, next);
     }
     this.#finish();
+  }
+
+  #replace(place: number, old: number, next: number): void {
+    const oldRow = this.#images.form(place, old) * this.#images.count;
+    const row = this.#images.form(place, next) * this.#images.count;
+    const { lo, hi } = this.#places[place] as PlaceImages;
+    const { sumsLo, sumsHi } = this;
+    for (let index = 0; index < this.#count; index++) {
+      sumsLo[index] = (sumsLo[index] as number) + (lo[row + index] as number) - (lo[oldRow + index] as number);
+      sumsHi[index] = (sumsHi[index] as number) + (hi[row + index] as number) - (hi[oldRow + index] as number);
+    }
   }
 
   #add(place: number, value: number): void {

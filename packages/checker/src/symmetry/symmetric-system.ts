@@ -99,7 +99,7 @@ export class SymmetricSystem extends Layer<System> {
       // Properties are judged in the twins of successors. Only the twins' own steps show in which order the spec keeps their sets.
       if (this.#cluster === null) this.#stepCheck.check(steps);
       else if (this.#images.places.sets.length > 0) this.#compareIfNew(steps, this.#full, this.#nowhere);
-      this.#orbits.begin(this.from);
+      this.#orbits.enter(this.from);
       if (steps === "successors") this.#orbits.needsAll = this.#comparesAll;
       if (this.#cluster === null) this.below[steps](sink);
       else this.#compareIfNew(steps, this.below, sink);
