@@ -168,8 +168,9 @@ export class DividedSet {
     const parts = this.#compared.length;
     let size = 0;
     for (let at = from; at < to; at++) {
-      if (partAt(fingerprints[at * 2 + 1] as number, parts) !== this.#part) continue;
-      batch[size++] = at;
+      batch[size] = at;
+      // One more if it is in this part. A processor can't predict that, so the code has no branch for it.
+      size += ((partAt(fingerprints[at * 2 + 1] as number, parts) ^ this.#part) - 1) >>> 31;
       if (size < BATCH) continue;
       this.#compareBatch(fingerprints, known, size);
       size = 0;

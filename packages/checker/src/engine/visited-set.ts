@@ -11,6 +11,7 @@ const MARGIN = 64;
 /** For smaller tables it is not worth asking whether the system has the memory. */
 const LARGE_BYTES = 2 ** 26;
 const SLOT_BYTES = 9;
+const PAGE_BYTES = 4096;
 /** The number of slots processed at a time. */
 const STRETCH = 1 << 12;
 
@@ -215,10 +216,14 @@ export interface FingerprintTables extends Tables {
 function emptyTables(slots: number, isShared: boolean): Tables {
   if (!isShared) return { tags: new Uint8Array(slots), lanes: new Int32Array(slots * 2) };
   const laneBytes = slots * 2 * Int32Array.BYTES_PER_ELEMENT;
-  return {
-    tags: new Uint8Array(new SharedArrayBuffer(slots)),
-    lanes: new Int32Array(new SharedArrayBuffer(laneBytes)),
-  };
+  return { tags: new Uint8Array(sharedBytes(slots)), lanes: new Int32Array(sharedBytes(laneBytes)) };
+}
+
+/** Each page is written once. If it were read first, the system would interrupt all other threads at the first write, to replace it. */
+function sharedBytes(length: number): SharedArrayBuffer {
+  const bytes = new Uint8Array(new SharedArrayBuffer(length));
+  for (let at = 0; at < length; at += PAGE_BYTES) bytes[at] = 0;
+  return bytes.buffer;
 }
 
 /** A tag that differs for most fingerprints: the lowest byte, or 255 if that is 0, since 0 means an empty slot. */
