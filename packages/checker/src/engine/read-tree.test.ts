@@ -1,7 +1,8 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { ABSENT } from "./pair-map.ts";
-import { ReadTree } from "./read-tree.ts";
-import { ProjectionRead } from "./reads.ts";
+import { OrderError, ReadTree } from "./read-tree.ts";
+import { ProjectionRead, SlotRead } from "./reads.ts";
 
 test("a tree finds its own reads, also if other trees ask for them too", () => {
   const state = { words: Int32Array.of(3, 5), at: 0, length: 2 };
@@ -27,4 +28,40 @@ test("a tree finds its own reads, also if other trees ask for them too", () => {
   ).toBe(ABSENT);
   state.words[0] = 4;
   expect([one.find(), other.find()]).toEqual([3, ABSENT]);
+});
+
+test("a tree finds all that was added and nothing else, while its nodes grow and move", () => {
+  const keys = fc.tuple(fc.nat(20), fc.nat(5), fc.nat(5));
+  fc.assert(
+    fc.property(fc.array(keys, { maxLength: 200, size: "max" }), (states) => {
+      const words = new Int32Array(4);
+      // Each has a cursor of its own.
+      const reads = [0, 1, 2].map((at) => new SlotRead({ words, at, length: 2 }, 1));
+      const tree = new ReadTree();
+      const known = new Map<string, number>();
+      for (const [result, state] of [...states, ...states].entries()) {
+        words.set(state, 1);
+        const log = reads.slice(0, 1 + (state[0] % 3)).map((read) => ({ read, key: read.key() }));
+        const path = log.map(({ key }) => key).join();
+        const expected = known.get(path) ?? ABSENT;
+        expect([tree.find(), tree.add(log, result)]).toEqual([expected, expected]);
+        if (expected === ABSENT) known.set(path, result);
+      }
+    }),
+  );
+});
+
+test.for([
+  { first: [], second: [0] },
+  { first: [0], second: [] },
+  { first: [0], second: [0, 1] },
+  { first: [0, 1], second: [0] },
+  { first: [0, 1], second: [0, 2] },
+])("a function can't read the slots $first, and $second after the same answers", ({ first, second }) => {
+  const state = { words: new Int32Array(3), at: 0, length: 3 };
+  const logOf = (slots: readonly number[]) => slots.map((slot) => ({ read: new SlotRead(state, slot), key: 0 }));
+  const tree = new ReadTree();
+  tree.add(logOf(first), 0);
+  expect(() => tree.add(logOf(second), 0)).toThrow(OrderError);
+  expect(tree.find()).toBe(0);
 });
