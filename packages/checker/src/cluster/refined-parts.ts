@@ -1,4 +1,5 @@
 import type { Cursor } from "../engine/frontier.ts";
+import { IdMap } from "../engine/id-map.ts";
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
 import { partsFrom } from "../engine/reads.ts";
 import type { FingerprintedCursor } from "../engine/system.ts";
@@ -26,6 +27,8 @@ export class RefinedParts {
   readonly #historyParts: number;
   /** (histories before, histories after): the steps that all refinements have found possible. */
   readonly #possible = new PairMap();
+  /** The histories that determine the abstract states by themselves, as far as states with them were read. */
+  readonly #determining = new IdMap();
   /** The last transition, if it is a step between histories and nothing else that refinements read. */
   #before = ABSENT;
   #after = ABSENT;
@@ -65,10 +68,13 @@ export class RefinedParts {
    *   sleep sets of other states no longer count
    */
   look(): "settled" | "grown" {
+    const { histories } = this.#from.notes;
+    const isRead = this.#determining.get(histories) !== ABSENT;
     for (const refinement of this.refinements) {
-      refinement.look();
+      if (!isRead) refinement.look();
       this.#parts |= refinement.parts;
     }
+    if (!isRead && histories !== 0 && (this.#parts & ~this.#historyParts) === 0) this.#determining.set(histories, 1);
     if (this.#first === -1) this.#first = this.#parts;
     return this.#parts === this.#first ? "settled" : "grown";
   }

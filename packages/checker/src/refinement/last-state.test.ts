@@ -24,3 +24,10 @@ test("no state is known at first, and only the last one later", () => {
   last.keep(at(1), 3);
   expect([last.recall(at(1, 2)), last.recall(at(1))]).toEqual([ABSENT, 3]);
 });
+
+test("only the slots on which the number depends have to agree", () => {
+  const last = new LastState();
+  const at = (...words: readonly number[]) => ({ words: Int32Array.of(9, ...words), at: 1, length: words.length });
+  last.keep(at(1, 2, 3), 7, 0b101);
+  expect([at(1, 0, 3, 4), at(0, 2, 3), at(1, 2, 0)].map((state) => last.recall(state))).toEqual([7, ABSENT, ABSENT]);
+});

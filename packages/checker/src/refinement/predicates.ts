@@ -117,7 +117,8 @@ class TrackedRefinement implements RefinementPredicate {
 
   test(): boolean {
     const before = this.#before();
-    return this.allows(before, this.#stateAt(this.#system.to));
+    const { to } = this.#system;
+    return this.#last.recall(to) !== ABSENT || this.allows(before, this.#stateAt(to));
   }
 
   mapped(state: Cursor): number {
@@ -142,7 +143,7 @@ class TrackedRefinement implements RefinementPredicate {
     const known = this.#last.recall(from);
     if (known !== ABSENT) return known;
     const found = this.#stateAt(from);
-    this.#last.keep(from, found);
+    this.#last.keep(from, found, this.#tracked.lastParts);
     return found;
   }
 
