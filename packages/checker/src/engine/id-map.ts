@@ -12,6 +12,11 @@ export class IdMap {
     return this.#values.length === 0;
   }
 
+  /** For loops that run very often: by id, the value plus one. It is replaced when it grows. */
+  get words(): Int32Array {
+    return this.#values;
+  }
+
   get(id: number): number {
     return id < this.#values.length ? (this.#values[id] as number) - 1 : ABSENT;
   }

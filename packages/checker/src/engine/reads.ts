@@ -144,6 +144,17 @@ export class ProjectionRead implements Read {
   }
 }
 
+/** Whether the bag, which begins at the word `bagAt`, has an element. A binary search, without branches that a processor can't predict. */
+export function isInBag({ words, at, length }: Cursor, bagAt: number, element: number): boolean {
+  if (length === bagAt) return false;
+  let first = (at + bagAt) | 0;
+  for (let size = (length - bagAt) | 0; size > 1; size -= size >> 1) {
+    const half = size >> 1;
+    first = (first + (half & ~((element - (words[(first + half) | 0] as number)) >> 31))) | 0;
+  }
+  return words[first] === element;
+}
+
 /** Whether an element is in the bag. */
 export class MembershipRead implements Read {
   readonly part: number = REMAINDER;
@@ -160,9 +171,7 @@ export class MembershipRead implements Read {
   }
 
   key(): number {
-    const { words, at, length } = this.#cursor;
-    for (let index = at + this.#bagAt; index < at + length; index++) if (words[index] === this.#element) return 1;
-    return 0;
+    return isInBag(this.#cursor, this.#bagAt, this.#element) ? 1 : 0;
   }
 
   ask(): number {

@@ -36,12 +36,16 @@ export class Selection {
   /** The sequence of the elements that satisfy the predicate; ABSENT if it was not asked about all in the bag. */
   sequenceIn(cursor: Cursor, bagAt: number): number {
     const { words, at, length } = cursor;
-    const known = this.#bits;
+    const known = this.#bits.words;
+    const end = (at + length) | 0;
+    if (length === bagAt) return EMPTY_TUPLE;
+    // The last element is the greatest.
+    if ((words[end - 1] as number) >= known.length) return ABSENT;
     let bits = 0;
     let repeated = 0;
     // A processor can't predict which elements are selected, so the loop has no branch for it. ABSENT has all bits.
-    for (let index = at + bagAt; index < at + length; index++) {
-      const bit = known.get(words[index] as number);
+    for (let index = (at + bagAt) | 0; index < end; index++) {
+      const bit = (known[words[index] as number] as number) - 1;
       repeated |= bits & bit;
       bits |= bit;
     }

@@ -7,6 +7,7 @@ import { NO_NOTES } from "../engine/notes.ts";
 import { predicatesOf } from "../engine/predicates.ts";
 import { named } from "../engine/named.ts";
 import { Tuples } from "../engine/tuples.ts";
+import { isInBag } from "../engine/reads.ts";
 import { Recorder } from "../engine/recorder.ts";
 import type {
   ActionDescription,
@@ -49,6 +50,7 @@ interface Instance {
 }
 
 const NO_CHANGES: readonly Change[] = [];
+const INSTANCES_A_WORD = 30;
 
 export class ModelSystem implements System {
   readonly from: FingerprintedCursor = emptyCursor();
@@ -82,6 +84,8 @@ export class ModelSystem implements System {
   /** By instance: the changes that it made there, and the parts that it read for them. */
   readonly #found: (readonly Change[])[] = [];
   readonly #parts: Int32Array;
+  /** A bit for each instance that has made any. */
+  readonly #enabled: Int32Array;
 
   /**
    * @param hasher computes the states' fingerprints
@@ -118,6 +122,7 @@ export class ModelSystem implements System {
       }),
     );
     this.#parts = new Int32Array(this.#instances.length);
+    this.#enabled = new Int32Array(Math.ceil(this.#instances.length / INSTANCES_A_WORD));
     const { constraint } = model.options;
     const view = (cursor: Cursor, readsWhole: () => boolean): ModelState<Variables> =>
       modelView(this.layout, tuples, { recorder, cursor, readsWhole });
@@ -179,15 +184,36 @@ export class ModelSystem implements System {
     const changed = this.#expanded.replace(this.from);
     const reuses = this.#isExpanded;
     this.#isExpanded = false;
-    const parts = this.#parts;
-    for (let index = 0; index < parts.length; index++) {
-      if (!reuses || ((parts[index] as number) & changed) !== 0) this.#evaluate(index);
-      const found = this.#found[index] as readonly Change[];
-      if (found.length === 0) continue;
-      const { action } = this.#instances[index] as Instance;
-      for (let way = 0; way < found.length; way++) this.#apply(sink, found[way] as Change, action, index);
+    for (let word = 0; word < this.#enabled.length; word++) {
+      const stale = this.#staleIn(word, changed, reuses);
+      let enabled = 0;
+      for (let left = stale | (this.#enabled[word] as number); left !== 0; left &= left - 1) {
+        const bit = left & -left;
+        const index = word * INSTANCES_A_WORD + 31 - Math.clz32(bit);
+        if ((stale & bit) !== 0) this.#evaluate(index);
+        const found = this.#found[index] as readonly Change[];
+        if (found.length === 0) continue;
+        enabled |= bit;
+        const { action } = this.#instances[index] as Instance;
+        for (let way = 0; way < found.length; way++) this.#apply(sink, found[way] as Change, action, index);
+      }
+      this.#enabled[word] = enabled;
     }
     this.#isExpanded = true;
+  }
+
+  /** The instances of one word that have to be evaluated again. A processor can't predict which, so the loop has no branch for it. */
+  #staleIn(word: number, changed: number, reuses: boolean): number {
+    const parts = this.#parts;
+    const first = word * INSTANCES_A_WORD;
+    const count = Math.min(INSTANCES_A_WORD, parts.length - first);
+    if (!reuses) return (1 << count) - 1;
+    let stale = 0;
+    for (let index = 0; index < count; index++) {
+      const read = (parts[first + index] as number) & changed;
+      stale |= ((read | -read) >>> 31) << index;
+    }
+    return stale;
   }
 
   get instances(): number {
@@ -280,8 +306,8 @@ export class ModelSystem implements System {
 
   /** Emits the state at `from` with a change. */
   #apply(sink: Sink, change: Change, action: number, detail: number): void {
-    const { slots, ids, added, removed } = change;
-    const { words, at, length } = this.from;
+    const { slots, added, removed } = change;
+    const { words, at } = this.from;
     const layout = this.layout;
     let lo = (this.from.lo + change.lo) | 0;
     let hi = (this.from.hi + change.hi) | 0;
@@ -292,47 +318,49 @@ export class ModelSystem implements System {
       lo = (lo - (table.lo[before] as number)) | 0;
       hi = (hi - (table.hi[before] as number)) | 0;
     }
-    if (!this.isSuspect && added.length + removed.length === 0 && sink.isKnown(lo, hi, action)) return;
+    const { elements } = layout;
+    for (let index = 0; index < added.length; index++) {
+      const element = added[index] as number;
+      if (isInBag(this.from, layout.slots, element)) continue;
+      lo = (lo + (elements.lo[element] as number)) | 0;
+      hi = (hi + (elements.hi[element] as number)) | 0;
+    }
+    for (let index = 0; index < removed.length; index++) {
+      const element = removed[index] as number;
+      if (!isInBag(this.from, layout.slots, element)) continue;
+      lo = (lo - (elements.lo[element] as number)) | 0;
+      hi = (hi - (elements.hi[element] as number)) | 0;
+    }
+    // A step that changes nothing breaks no refinement.
+    const isTested = this.isSuspect && (lo !== this.from.lo || hi !== this.from.hi);
+    if (!isTested && sink.isKnown(lo, hi, action)) return;
+    sink.emit(this.#write(sink, change), lo, hi, NO_NOTES, action, detail);
+  }
 
+  /** Writes the state at `from` with a change, and returns its length. */
+  #write(sink: Sink, { slots, ids, added, removed }: Change): number {
+    const { words, at, length } = this.from;
+    const bagAt = this.layout.slots;
     sink.reserve(length + added.length);
     const next = sink.words;
     const to = sink.at;
-    for (let slot = 0; slot < layout.slots; slot++) next[to + slot] = words[at + slot] as number;
+    for (let slot = 0; slot < bagAt; slot++) next[to + slot] = words[at + slot] as number;
     for (let index = 0; index < slots.length; index++) next[to + (slots[index] as number)] = ids[index] as number;
 
     // Keeps the elements in ascending order: the old ones without the removed, merged with the added.
-    const table = layout.elements;
-    let end = to + layout.slots;
+    let end = to + bagAt;
     let taken = 0;
     let dropped = 0;
-    for (let index = at + layout.slots; index < at + length; index++) {
+    for (let index = at + bagAt; index < at + length; index++) {
       const element = words[index] as number;
       for (; taken < added.length && (added[taken] as number) <= element; taken++) {
-        const fresh = added[taken] as number;
-        if (fresh === element) continue;
-        next[end++] = fresh;
-        lo += table.lo[fresh] as number;
-        hi += table.hi[fresh] as number;
+        if (added[taken] !== element) next[end++] = added[taken] as number;
       }
       while (dropped < removed.length && (removed[dropped] as number) < element) dropped++;
-      if (dropped < removed.length && removed[dropped] === element) {
-        lo -= table.lo[element] as number;
-        hi -= table.hi[element] as number;
-        continue;
-      }
-      next[end++] = element;
+      if (dropped === removed.length || removed[dropped] !== element) next[end++] = element;
     }
-    for (; taken < added.length; taken++) {
-      const fresh = added[taken] as number;
-      next[end++] = fresh;
-      lo += table.lo[fresh] as number;
-      hi += table.hi[fresh] as number;
-    }
-    lo |= 0;
-    hi |= 0;
-    // A step that changes nothing breaks no refinement.
-    if (lo === this.from.lo && hi === this.from.hi && sink.isKnown(lo, hi, action)) return;
-    sink.emit(end - to, lo, hi, NO_NOTES, action, detail);
+    for (; taken < added.length; taken++) next[end++] = added[taken] as number;
+    return end - to;
   }
 }
 

@@ -104,7 +104,14 @@ export class Updates {
     }
     // An element that is both added and removed is in the set afterwards.
     const gone = [...removed].filter((element) => !added.has(element));
-    return { slots, ids, lo, hi, added: ascending([...added]), removed: ascending(gone) };
+    return {
+      slots: compact(slots),
+      ids: compact(ids),
+      lo,
+      hi,
+      added: compact(ascending([...added])),
+      removed: compact(ascending(gone)),
+    };
   }
 
   #element(variable: string, item: Plain): number {
@@ -116,6 +123,13 @@ export class Updates {
 function checkedItem(update: Update<Variables> | undefined, index: number): Update<Variables> {
   if (update !== undefined) return checkedRecord(update, ` at index ${index} of a list`, "an update");
   throw new TypeError(`it returned a list with undefined at index ${index}. Leave out the items that are not updates`);
+}
+
+const NO_IDS: readonly number[] = [];
+
+/** A list without room to grow. A search reads thousands of changes in turn, and waits less for memory if they are small. */
+function compact(ids: readonly number[]): readonly number[] {
+  return ids.length === 0 ? NO_IDS : ids.slice();
 }
 
 export function ascending(ids: readonly number[]): readonly number[] {
