@@ -226,6 +226,32 @@ test.each<[string, readonly Fold[], readonly Folding["timer"][], FoldingOptions]
   expect(inBothOrders(subject)).toBeGreaterThan(10);
 });
 
+const FAULTS = [
+  { duplication: 0, loss: 1 },
+  { duplication: 1, loss: 0 },
+  { duplication: 1, loss: "unlimited" },
+  { duplication: 1, loss: 1, consumes: true },
+] as const;
+const ORDERS = ["none", "fifo"] as const;
+
+test.each(ORDERS.flatMap((order) => FAULTS.map((faults) => ({ order, ...faults }))))(
+  "deliveries in the network %j",
+  (network) => {
+    const subject = cluster<Folding, Record<never, never>>({
+      nodes: {
+        f: { protocol: folding, config: { tells: [add(1), max(1)], timers: ["first"] } },
+        e: { protocol: folding, config: { tells: [add(4), max(2)], timers: ["first"] } },
+      },
+      timeouts: "unlimited",
+      network,
+    });
+    const { distinct } = assertAgreement(subject, {});
+    const explorer = new Explorer(systemOf(subject));
+    explorer.advance(distinct);
+    expect(explorer.passedOver).toBeGreaterThan(0);
+  },
+);
+
 test("messages that a node answers, on links that keep the order of the answers", () => {
   const telling = (n: number): Folding["config"] => ({ tells: [{ type: "echo", n }], timers: [] });
   const subject = cluster<Folding, Record<never, never>>({

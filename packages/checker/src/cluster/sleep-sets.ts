@@ -79,7 +79,7 @@ export class SleepSets {
     this.now.asleepOptions |= this.#heard ? bit | (bit << OPTION_BITS) : bit;
   }
 
-  /** After a transition that is not a node's, nothing sleeps. */
+  /** After a transition that is not a node's, or a duplicate, nothing sleeps. */
   wakeAll(): void {
     wake(this.after);
   }

@@ -128,6 +128,8 @@ export class SuccessorWriter {
     if (this.refined?.hasToTest(node, outcome, before, after, conditions) === true) this.isSuspect = true;
     const { sleepers } = this;
     sleepers.transition(after !== before, after);
+    // A duplicate can't change places with the delivery of the same message, which takes that away.
+    const wakesAll = node === NONE || (what >= 0 && place === NONE);
     const conditionsBefore = words[at + layout.conditionsAt] as number;
     if (conditions !== conditionsBefore) {
       const table = this.#conditions;
@@ -153,7 +155,7 @@ export class SuccessorWriter {
       lo = (lo + links.lo) | 0;
       hi = (hi + links.hi) | 0;
       if (!this.isSuspect && sink.isKnown(lo, hi, action)) return true;
-      if (node === NONE) sleepers.wakeAll();
+      if (wakesAll) sleepers.wakeAll();
       else sleepers.follow(node, what, outcome, conditions);
       return sink.emit(layout.slots, lo, hi, sleepers.after, action, detail) && this.#isTested;
     }
@@ -167,7 +169,7 @@ export class SuccessorWriter {
     }
     if (!this.isSuspect && sink.isKnown(lo, hi, action)) return true;
     this.#writeSlots(sink, node, outcome, conditions, client, count);
-    if (node === NONE) sleepers.wakeAll();
+    if (wakesAll) sleepers.wakeAll();
     else sleepers.follow(node, what, outcome, conditions);
     const length = this.#writeBag(sink, record, place);
     return sink.emit(length, lo, hi, sleepers.after, action, detail) && this.#isTested;

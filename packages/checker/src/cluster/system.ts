@@ -105,13 +105,10 @@ export class ClusterSystem implements System, ClusterLayout {
   readonly #forgeries: Forgeries;
   readonly #loss: BudgetLine;
   readonly #duplication: BudgetLine;
-  readonly #loses: boolean;
-  /** Whether a message that has no outcome can leave the network. */
-  readonly #takesIgnored: boolean;
-  readonly #duplicates: boolean;
   readonly #cuts: boolean;
-  /** Whether each message in flight can only be delivered, once: there is no loss or duplication. */
-  readonly #isPlain: boolean;
+  /** The conditions after a loss, and after a duplication, in the state at `from`; ABSENT if there can be none. */
+  #lost: number = ABSENT;
+  #duplicated: number = ABSENT;
   /** The phase after the cluster has become synchronous; null if it never does. */
   readonly #synchronous: SynchronousPhase | null;
   readonly #hasher: Hasher;
@@ -143,12 +140,8 @@ export class ClusterSystem implements System, ClusterLayout {
     this.#keepsAll = isSet && !this.#consumes;
     this.#loss = this.conditions.line("loss");
     this.#duplication = this.conditions.line("duplication");
-    this.#loses = network.loss !== 0;
-    this.#duplicates = network.duplication !== 0;
-    this.#takesIgnored = this.#loses || (this.#consumes && this.links === null);
-    this.#sleeps = !this.#takesIgnored && !this.#duplicates && forged.length === 0;
+    this.#sleeps = !isSet && forged.length === 0;
     this.#cuts = (options.faults?.partitions ?? 0) !== 0;
-    this.#isPlain = !this.#takesIgnored && !this.#duplicates && !this.#cuts;
     this.#sides = new Sides(this.nodeNames);
     const cast = { nodes: this.nodeNames, clients: Object.keys(options.clients ?? {}), sides: this.#sides };
     this.#actions = new ClusterActions(this.outcomes, cast);
@@ -296,6 +289,8 @@ export class ClusterSystem implements System, ClusterLayout {
     const goesOn = sleeps && this.constraint === null;
     this.#writer.sleepers.begin(goesOn ? this.from.notes : NO_NOTES);
     if (this.#synchronous?.isOn(conditions) === true) return this.#synchronous.successors(sink, conditions);
+    if (this.#loss.budget !== 0) this.#lost = this.conditions.spend(conditions, this.#loss);
+    if (this.#duplication.budget !== 0) this.#duplicated = this.conditions.spend(conditions, this.#duplication);
     if (this.links === null) this.#bagDeliveries(sink, conditions, cut, sleeps);
     else this.#linkDeliveries(this.links, sink, conditions, cut, sleeps);
     this.#nodeOptions(sink, conditions, sleeps);
@@ -357,30 +352,16 @@ export class ClusterSystem implements System, ClusterLayout {
 
   #bagDeliveries(sink: Sink, conditions: number, cut: readonly boolean[] | null, sleeps: boolean): void {
     const { words, at, length } = this.from;
-    const { outcomes } = this;
-    const { receivers } = outcomes;
-    const asleep = sleeps ? this.from.notes.asleep : 0;
+    const passesIgnored = this.#lost === ABSENT && !this.#consumes;
     for (let first = this.slots; first < length; first += PLACES_A_WORD) {
-      const isAsleep = first === this.slots ? asleep : 0;
-      for (
-        let due = duePlaces(this.from, this.slots, first, outcomes, !this.#takesIgnored);
-        due !== 0;
-        due &= due - 1
-      ) {
+      const maySleep = sleeps && first === this.slots;
+      const asleep = maySleep ? this.from.notes.asleep : 0;
+      for (let due = duePlaces(this.from, this.slots, first, this.outcomes, passesIgnored); due !== 0; due &= due - 1) {
         const bit = due & -due;
         const place = first + 31 - Math.clz32(bit);
         const envelope = words[at + place] as number;
-        if ((isAsleep & bit) !== 0) {
-          sink.countSleeping(this.#actions.delivery(envelope));
-          continue;
-        }
-        const receiver = receivers[envelope] as number;
-        const outcome = outcomes.receive(receiver, words[at + receiver] as number, envelope);
-        if (outcome === NOTHING_HAPPENS && !this.#takesIgnored) continue;
-        const found = this.#isPlain
-          ? outcome !== IMPOSSIBLE && this.#deliver(sink, receiver, envelope, outcome, place, conditions)
-          : this.#delivery(sink, envelope, outcome, place, conditions, cut);
-        if (found && sleeps && first === this.slots) this.#writer.sleepers.putPlaceToSleep(place - first);
+        const found = this.#fates(sink, envelope, place, (asleep & bit) !== 0, conditions, cut);
+        if (found && maySleep) this.#writer.sleepers.putPlaceToSleep(place - first);
       }
     }
   }
@@ -392,13 +373,7 @@ export class ClusterSystem implements System, ClusterLayout {
       const envelope = links.head(link, words[at + this.linksAt + link] as number);
       if (envelope === ABSENT) continue;
       const bit = link < PLACES_A_WORD ? 1 << link : 0;
-      if ((asleep & bit) !== 0) {
-        sink.countSleeping(this.#actions.delivery(envelope));
-        continue;
-      }
-      const receiver = this.outcomes.receivers[envelope] as number;
-      const outcome = this.outcomes.receive(receiver, words[at + receiver] as number, envelope);
-      const found = this.#delivery(sink, envelope, outcome, this.linksAt + link, conditions, cut);
+      const found = this.#fates(sink, envelope, this.linksAt + link, (asleep & bit) !== 0, conditions, cut);
       if (found && sleeps && bit !== 0) this.#writer.sleepers.putPlaceToSleep(link);
     }
   }
@@ -407,49 +382,51 @@ export class ClusterSystem implements System, ClusterLayout {
    * Emits what can happen to one message: loss, delivery, delivery of a duplicate.
    *
    * @param place of the word that contains the message, or the queue with the message at its head
+   * @param isAsleep whether its delivery is in the sleep set
+   * @returns whether its delivery can be added to the sleep set
    */
-  #delivery(
+  #fates(
     sink: Sink,
     envelope: number,
-    outcome: number,
     place: number,
+    isAsleep: boolean,
     conditions: number,
     cut: readonly boolean[] | null,
   ): boolean {
-    const lost = this.#loses ? this.conditions.spend(conditions, this.#loss) : ABSENT;
-    if (lost !== ABSENT) {
-      const action = this.#actions.message("lose", envelope);
-      this.#emit(sink, NONE, 0, NOTHING_HAPPENS, place, lost, action, envelope);
+    const lost = this.#lost;
+    const duplicated = this.#duplicated;
+    if (isAsleep && lost === ABSENT && duplicated === ABSENT) {
+      sink.countSleeping(this.#actions.delivery(envelope));
+      return false;
     }
-    const receiver = this.outcomes.receivers[envelope] as number;
+    const { outcomes, from } = this;
+    const receiver = outcomes.receivers[envelope] as number;
+    const outcome = outcomes.receive(receiver, from.words[from.at + receiver] as number, envelope);
+    if (lost !== ABSENT)
+      this.#emit(sink, NONE, 0, NOTHING_HAPPENS, place, lost, this.#actions.message("lose", envelope), envelope);
     if (outcome === IMPOSSIBLE) return false;
-    if (cut !== null && cut[this.outcomes.senders[envelope] as number] !== cut[receiver]) return false;
-    const idle = this.outcomes.records[outcome * RECORD + IS_IDLE] === 1;
-    let found = false;
+    if (cut !== null && cut[outcomes.senders[envelope] as number] !== cut[receiver]) return false;
     if (outcome === NOTHING_HAPPENS) {
       if (this.#consumes)
         this.#emit(sink, NONE, 0, outcome, place, conditions, this.#actions.delivery(envelope), envelope);
-    } else {
-      found = this.#deliver(sink, receiver, envelope, outcome, this.#keepsAll ? NONE : place, conditions);
+      return false;
     }
-    if (idle || this.#keepsAll || !this.#duplicates) return found;
-    const duplicated = this.conditions.spend(conditions, this.#duplication);
-    if (duplicated === ABSENT) return found;
-    const action = this.#actions.message("duplicate", envelope);
-    this.#emit(sink, receiver, envelope, outcome, NONE, duplicated, action, envelope);
-    return found;
-  }
-
-  #deliver(
-    sink: Sink,
-    receiver: number,
-    envelope: number,
-    outcome: number,
-    place: number,
-    conditions: number,
-  ): boolean {
     const action = this.#actions.delivery(envelope);
-    return this.#writer.emit(sink, receiver, envelope, outcome, place, conditions, NONE, 0, action, envelope);
+    if (isAsleep) sink.countSleeping(action);
+    const taken = this.#keepsAll ? NONE : place;
+    const found = !isAsleep && this.#emit(sink, receiver, envelope, outcome, taken, conditions, action, envelope);
+    if (duplicated === ABSENT || this.#keepsAll || outcomes.records[outcome * RECORD + IS_IDLE] === 1) return found;
+    this.#emit(
+      sink,
+      receiver,
+      envelope,
+      outcome,
+      NONE,
+      duplicated,
+      this.#actions.message("duplicate", envelope),
+      envelope,
+    );
+    return found;
   }
 
   #nodeOptions(sink: Sink, conditions: number, sleeps: boolean): void {

@@ -7,6 +7,16 @@ const COUNT = 64;
 /** Of each: the halves of its fingerprint, its place in the frontier, its parent, its number among the parent's successors, its action. */
 const WORDS = 6;
 
+/** With more states, the visited set is larger than a processor's own cache, so a single look-up waits long. */
+const MANY_STATES = 500_000;
+/** The least share of computed successors that have to be new. */
+const NEW_MIN = { few: 0.75, many: 0.4 };
+
+/** Whether it pays to look successors up together, after so many were computed. Known ones are then written and judged too. */
+export function isWorthCollecting(distinct: number, computed: number): boolean {
+  return distinct > computed * (distinct > MANY_STATES ? NEW_MIN.many : NEW_MIN.few);
+}
+
 /** Records how a new state was found, see `TraceLog`. */
 type Keep = (parent: number, ordinal: number, action: number) => void;
 

@@ -6,7 +6,7 @@
 import { lastCall, SpecError } from "../values/purity.ts";
 import type { ChunkFiles } from "../disk/chunk-files.ts";
 import { KnownStates } from "../disk/known-states.ts";
-import { Candidates } from "./candidates.ts";
+import { Candidates, isWorthCollecting } from "./candidates.ts";
 import { DividedSet } from "./divided-set.ts";
 import type { Offer } from "./divided-set.ts";
 import { FaultError, tooMany } from "./fault.ts";
@@ -24,9 +24,6 @@ import { SUCCESSORS_MAX, TraceLog } from "./trace-log.ts";
 import { VisitedSet } from "./visited-set.ts";
 
 const INITIAL = -1;
-
-/** Successors are looked up together if at least this part of the computed ones was new so far. */
-const NEW_MIN = 0.75;
 
 /** All that a search has found, between the expansions of two states. */
 export interface SavedSearch {
@@ -601,7 +598,7 @@ export class Explorer implements Sink {
       this.passesOver = this.#judgesByFingerprint && !this.#mustWake;
       this.#mustWake = false;
       const isTested = !this.#judgesByFingerprint || this.#system.constraint !== null;
-      this.#collects = !isTested && this.#visited.size > (this.generated - this.passedOver) * NEW_MIN;
+      this.#collects = !isTested && isWorthCollecting(this.#visited.size, this.generated - this.passedOver);
     }
     this.#parent = index;
     this.#ordinal = 0;
