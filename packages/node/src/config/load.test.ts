@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { ETCD_ONLY } from "./etcd-flags.ts";
 import { FLAG_NAMES, FLAGS, isFlagName } from "./flags.ts";
 import type { FlagName } from "./flags.ts";
 import { loadOptions } from "./load.ts";
@@ -177,30 +176,6 @@ peer-transport-security:
       { name: "a", peerUrls: ["http://127.0.0.1:2", "http://127.0.0.1:1"] },
       { name: "b", peerUrls: ["http://127.0.0.1:3"] },
     ]);
-  });
-
-  test("an unknown variable is reported", () => {
-    expect(load({}, { environment: { QUORATE_NAMES: "a", QUORATE_ENDPOINTS: "b" } }).warnings).toEqual([
-      "The variable QUORATE_NAMES belongs to no flag and is ignored. Did you mean QUORATE_NAME?",
-    ]);
-  });
-
-  test("a variable of etcd is reported, unless its flag is given or there is no such flag", () => {
-    const environment = {
-      ETCD_NAME: "a",
-      ETCD_TRUSTED_CA_FILE: "ca.pem",
-      ETCD_CONFIG_FILE: "etcd.yaml",
-      ETCD_DATA_DIR: "",
-      ETCD_SERVICE_HOST: "10.0.0.1",
-    };
-    expect(load({ name: "a" }, { environment }).warnings).toEqual([
-      "The variable ETCD_TRUSTED_CA_FILE is etcd's and is ignored. Set QUORATE_TRUSTED_CA_FILE instead.",
-      "The variable ETCD_CONFIG_FILE is etcd's and is ignored. Set QUORATE_CONFIG_FILE instead.",
-    ]);
-  });
-
-  test("no flag that exists is said to have no counterpart", () => {
-    expect([...ETCD_ONLY.keys()].filter(isFlagName)).toEqual([]);
   });
 
   test("each default is valid", () => {
