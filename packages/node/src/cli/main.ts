@@ -67,6 +67,7 @@ Examples:
   npx quorate serve --config-file a.yaml`,
   )
   .action(async (_options, command: Command) => {
+    (await import("./before-serving.ts")).beforeServing();
     // The last one is for the end: by then an update may have replaced the files.
     const [{ serveCommand }] = await Promise.all([import("./serve-command.ts"), import("../failures.ts")]);
     finish(await serveCommand(serveWords(command), announceServing));

@@ -27,6 +27,25 @@ test("clients that trust the self-signed certificate can connect", async () => {
   expect((await member.ended).code).toBe(EXIT.ok);
 });
 
+test("Node's own modules are loaded before a setting of V8 changes, or they would be compiled again", async () => {
+  const observer = workplace.write(
+    "late.cjs",
+    `const v8 = require("node:v8");
+    const set = v8.setFlagsFromString;
+    let early;
+    v8.setFlagsFromString = (flag) => {
+      if (flag.startsWith("--heap-growing")) early ??= process.moduleLoadList.length;
+      set(flag);
+    };
+    const isPublic = (name) => /^NativeModule \\w+$/.test(name);
+    process.on("exit", () => console.log("late: [" + process.moduleLoadList.slice(early).filter(isPublic) + "]"));`,
+  );
+  const member = workplace.start(await words("early"), { NODE_OPTIONS: `--require ${JSON.stringify(observer)}` });
+  await served(member);
+  member.child.kill("SIGINT");
+  expect((await member.ended).stdout).toContain("late: []");
+});
+
 test("an idle watch is told the current revision as often as the flag says", async () => {
   const member = workplace.start(await words("progress", "--watch-progress-notify-interval", "100ms"));
   const { clients } = await served(member);

@@ -5,7 +5,7 @@ import { startCompilingLittle } from "../compiler.ts";
 import type { NodeOptions } from "../config/options.ts";
 import { addressOf, urlOf } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
-import { letHeapGrow, letNewSpaceGrow, tuneCollector } from "../memory.ts";
+import { letHeapGrow, letNewSpaceGrow } from "../memory.ts";
 import { startNode } from "../node.ts";
 import type { RunningNode } from "../node.ts";
 import { compactedOf, keyCountOf, revisionOf } from "../store/index.ts";
@@ -28,8 +28,6 @@ import { exitAtOnce, stopRequests } from "./signals.ts";
 
 /** Runs a member to its end. Calls `onServing` when it serves clients. */
 export async function serveCommand(words: ServeWords, onServing: () => void): Promise<ExitCode> {
-  // Not before the modules are loaded: once a setting of V8 has changed, Node can't use the compiled form of its own modules.
-  tuneCollector();
   const { options, warnings } = serveOptions(words, process.env);
   const log = logOf(options);
   for (const warning of warnings) log.warn({}, warning);

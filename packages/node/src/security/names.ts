@@ -185,7 +185,7 @@ function isFor(certificate: X509Certificate, host: string, rules: X509CheckOptio
 
 /** OpenSSL fails on an IPv6 address with a zone and on a null character, and takes a leading dot for all names below a domain. */
 export function canBeCertified(host: string): boolean {
-  return !host.startsWith(".") && !host.includes(isIP(host) === 0 ? "\0" : "%");
+  return !host.startsWith(".") && !host.includes("\0") && !(host.includes("%") && isIP(host) !== 0);
 }
 
 /** An IPv6 address has brackets only within a URL. */

@@ -29,9 +29,10 @@ export function readJournals(directory: string, number: number): Journals {
     throw corrupt(directory, `${found}: one of the journals or the database was restored from a copy`);
   }
   // A key has one character for each byte, so it sorts as the bytes do.
-  const operations = [...latest]
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([, { entry, at }]) => operationAt(entry, at));
+  const operations = [...latest.keys()].sort().map((key) => {
+    const { entry, at } = latest.get(key) as Place;
+    return operationAt(entry, at);
+  });
   if (first.isContinued) return { number, next: number + 2, operations };
   return { number, next: first.isTouched ? number + 1 : number, operations };
 }
