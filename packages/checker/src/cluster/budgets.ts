@@ -37,6 +37,7 @@ export class ConditionsTable {
   readonly initial: number;
   readonly #lines: ReadonlyMap<string, BudgetLine>;
   readonly #cuts: (readonly boolean[] | null)[] = [];
+  readonly #withSides: Map<readonly string[] | null, number>[] = [];
   readonly #nodes: readonly string[];
   /** By node: whether it may crash. */
   readonly #mayCrash: readonly boolean[];
@@ -90,8 +91,14 @@ export class ConditionsTable {
     return next;
   }
 
+  /** The conditions with another partition, or with none. It is remembered by the list's identity, see `Sides`. */
   withSide(conditions: number, side: readonly string[] | null): number {
-    return this.table.intern({ ...this.table.value(conditions), side });
+    const bySide = (this.#withSides[conditions] ??= new Map<typeof side, number>());
+    const known = bySide.get(side);
+    if (known !== undefined) return known;
+    const next = this.table.intern({ ...this.table.value(conditions), side });
+    bySide.set(side, next);
+    return next;
   }
 
   withTimeLeft(conditions: number, timeLeft: TimeLeft): number {
