@@ -131,6 +131,32 @@ test("a transition that sleeps is still tested by a refinement that has read mor
   for (const states of [1, 2, 100]) expect(inPieces(subject, states).ending).toEqual(ending);
 });
 
+test("a new process finds what a refinement reads in each waiting state, not only in the first one", () => {
+  const node = { protocol: counting, config: { peer: nodeId("a"), max: 0 } };
+  const subject = countingCluster({
+    nodes: { first: node, a: node, b: node },
+    clients: {},
+    faults: { crashStop: 2 },
+    refines: {
+      // In the first state that waits, it reads neither a nor b. After a, b must not stop.
+      order: {
+        model: model(
+          { n: value(0) },
+          { actions: (action) => ({ count: action(({ n }) => [{ n: n + 1 }, { n: 0 }]) }) },
+        ),
+        as: (state) => {
+          const isUp = (id: string): boolean => state.node(nodeId(id)).up;
+          if (!isUp("first") || isUp("b")) return { n: 0 };
+          return { n: isUp("a") ? 1 : 2 };
+        },
+      },
+    },
+  });
+  const { ending } = inOne(subject);
+  expect(ending).toMatchObject({ type: "violated", kind: "refines" });
+  for (const states of [1, 2, 3, 100]) expect(inPieces(subject, states).ending).toEqual(ending);
+});
+
 const countsOf = ({ distinct, generated, depth, properties }: RunResult) => ({
   distinct,
   generated,

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { model, value } from "../model/model.ts";
 import { assertAgreement, Sample } from "../testing/agreement.ts";
 import { assertUntilEnough } from "../testing/enough.ts";
 import { randomModel } from "../testing/random-model.ts";
@@ -25,4 +26,20 @@ test("the engine and the naive explorer find the same in random models", async (
     expect(sample.reached).toBeGreaterThan(20 * samples);
     expect(sample.exhausted).toBeGreaterThan(100 * samples);
   });
+});
+
+test("the same with more instances of actions than a word has bits, where the later ones read another variable", () => {
+  const numbers = Array.from({ length: 35 }, (_, index) => index);
+  const subject = model(
+    { a: value(0), b: value(0) },
+    {
+      actions: (action) => ({
+        countA: action({ n: numbers }, ({ a }, { n }) => (a === n ? { a: n + 1 } : undefined)),
+        countB: action({ n: numbers }, ({ b }, { n }) => (b === n ? { b: n + 1 } : undefined)),
+      }),
+      constraint: ({ a, b }) => a === 35 || b === 0,
+      deadlock: "allowed",
+    },
+  );
+  expect(assertAgreement(subject, {}).distinct).toBe(71);
 });
