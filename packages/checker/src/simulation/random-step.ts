@@ -99,7 +99,8 @@ export class RandomStep extends EverySuccessor {
     this.count++;
     if (this.mayBeQuiescent) this.mayBeQuiescent = !this.#quiescence.isLeftBy(lo, hi, action);
     if (this.broken !== null) return true;
-    if (this.#system.isNodeStepBroken) this.broken = this.#brokenBy(length);
+    // At the beginning of a run, the system still tells of the last step of the run before.
+    if (action >= 0 && this.#system.isNodeStepBroken) this.broken = this.#brokenBy(length);
     // The smallest of exponentially distributed numbers: the chance of each is in proportion to its weight.
     const luck = ((scrambled(scrambled(this.#draw ^ lo) ^ hi) >>> 0) + 0.5) / 2 ** 32;
     const time = this.broken === null ? -Math.log(luck) / this.#weightOf(action, detail) : -1;

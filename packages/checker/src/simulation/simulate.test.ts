@@ -1,5 +1,7 @@
+import type { Protocol, Signature } from "@quorate/core";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
+import { cluster } from "../cluster/cluster.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { VisitedSet } from "../engine/visited-set.ts";
 import { model, value } from "../model/model.ts";
@@ -174,4 +176,30 @@ test("steps are taken however little time there is", async () => {
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 30));
   const { steps } = await simulate(counters(), { millisecondsMax: 0 }).finally(() => clock.mockRestore());
   expect(steps).toBeGreaterThan(0);
+});
+
+test("a property of node steps is not asked about the end of one run and the beginning of the next", async () => {
+  const effects = [{ type: "setTimer", timer: "tick" }] as const;
+  const protocol: Protocol<Signature> = {
+    name: "ticking",
+    initial: () => 0,
+    start: (_, durable) => ({ state: { durable, volatile: null }, effects }),
+    step: (_, state, { type }) =>
+      type === "timeout"
+        ? { state: { ...state, durable: Number(state.durable) + 1 }, effects }
+        : { state, effects: [] },
+  };
+  const subject = cluster({
+    nodes: { a: { protocol, config: null } },
+    timeouts: 1,
+    // For this, a run's last state tries a timeout beyond the budget, which breaks the property below.
+    quiescent: { anything: () => true },
+    nodeSteps: {
+      isSmall: (before, after) => {
+        if (Number(after.disk) < Number(before.disk)) throw new Error("no step does that");
+        return Number(after.disk) <= 1;
+      },
+    },
+  });
+  expect(await simulate(subject, { runsMax: 3 })).toMatchObject({ runs: 3, failure: null });
 });
