@@ -113,7 +113,7 @@ export class ClusterSystem implements System, ClusterLayout {
   readonly #synchronous: SynchronousPhase | null;
   readonly #hasher: Hasher;
   /** Whether to look for transitions that need not be computed. */
-  readonly #sleeps: boolean;
+  #sleeps: boolean;
 
   /**
    * @param hasher computes the states' fingerprints
@@ -209,6 +209,11 @@ export class ClusterSystem implements System, ClusterLayout {
   /** Whether messages may be forged. */
   get hasForgeries(): boolean {
     return this.#forgeries.arePossible;
+  }
+
+  /** From now on, no transition sleeps if messages may be lost or duplicated. */
+  wakeBesideFaults(): void {
+    this.#sleeps &&= this.#loss.budget === 0 && this.#duplication.budget === 0;
   }
 
   get calls(): number {

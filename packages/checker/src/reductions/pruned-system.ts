@@ -38,6 +38,8 @@ export class PrunedSystem extends Layer<ClusterSystem> {
     shortcuts: Shortcuts | null = null,
   ) {
     super(system, { sometimes });
+    // Sleep sets change the counts of a reduced search, and users' manifests have those without them for such networks.
+    system.wakeBesideFaults();
     this.#dead = dead;
     this.#shortcuts = shortcuts;
     const equivalents = shortcuts?.equivalents?.areFound === true ? shortcuts.equivalents : null;
