@@ -27,7 +27,7 @@ const GROUPS: readonly (readonly [flags: readonly string[], advice: string])[] =
       "proxy-refresh-interval",
       "proxy-write-timeout",
     ],
-    "that proxy is for the v2 API: use etcd grpc-proxy or etcd gateway",
+    "that proxy is for the v2 API: leave it out, and use etcd grpc-proxy or etcd gateway if you need one",
   ],
   [
     ["discovery", "discovery-fallback", "discovery-proxy", "discovery-srv", "discovery-srv-name"],

@@ -1,5 +1,6 @@
 /** Reads a member's options from flags, environment and file. A flag overrides a variable, which overrides the file. */
 
+import { ETCD_ONLY } from "./etcd-flags.ts";
 import { ConfigError } from "./problems.ts";
 import { checkConsistency } from "./consistency.ts";
 import { readConfigFile } from "./file.ts";
@@ -57,7 +58,11 @@ export function loadOptions(sources: Sources): { readonly options: NodeOptions; 
     );
   for (const problem of together) if (!isAbout(problem, unreadable, label)) problems.push(problem);
   if (resolved === null || problems.length > 0) throw new ConfigError(problems);
-  const warnings = [...unknownVariables(sources.environment), ...etcdVariables(sources.environment, given, path)];
+  const warnings = [
+    ...unknownVariables(sources.environment),
+    ...etcdVariables(sources.environment, given, path),
+    ...etcdOnlyVariables(sources.environment),
+  ];
   return { options: resolved, warnings };
 }
 
@@ -121,8 +126,9 @@ function isFlagValues(values: Partial<Record<FlagName, unknown>>): values is Fla
 
 function unknownVariables(environment: Sources["environment"]): readonly string[] {
   const known = new Set(FLAG_NAMES.map(variableOf));
+  const ofEtcd = new Set([...ETCD_ONLY.keys()].map(variableOf));
   return Object.keys(environment)
-    .filter((key) => key.startsWith("QUORATE_") && !known.has(key) && !OTHER_VARIABLES.has(key))
+    .filter((key) => key.startsWith("QUORATE_") && !known.has(key) && !ofEtcd.has(key) && !OTHER_VARIABLES.has(key))
     .map((key) => `The variable ${key} belongs to no flag and is ignored.${didYouMean(key, [...known])}`);
 }
 
@@ -142,4 +148,13 @@ function etcdVariables(
       ? []
       : [`The variable ${etcds} is etcd's and is ignored. Set ${own} instead.`];
   });
+}
+
+/** Some of these restrict who may connect, so the operator has to know that they have no effect. */
+function etcdOnlyVariables(environment: Sources["environment"]): readonly string[] {
+  return [...ETCD_ONLY].flatMap(([flag, advice]) =>
+    [variableOf(flag), variableOf(flag).replace("QUORATE_", "ETCD_")]
+      .filter((key) => (environment[key] ?? "") !== "")
+      .map((key) => `The variable ${key} is ignored, since only etcd has --${flag}; ${advice}.`),
+  );
 }
