@@ -18,7 +18,7 @@ function ignoringAfter(option: string, properties: Functions = {}): readonly str
     .filter((name) => properties[name]?.length === 1)
     .map(
       (name) =>
-        `${option}.${name} takes one argument, so it sees only the state before a step. What holds in each state belongs under always.`,
+        `${option}.${name} takes one argument, so it sees only the state before a step. What holds in each state belongs under always. If this is meant, name the second argument too.`,
     );
 }
 

@@ -13,7 +13,7 @@ export default spec({ about: "a", build: () => model({ role: value({ leader: tru
 
 const MISSPELT = "always property follows reads laeder, which no state has. Did you mean leader?";
 const ONE_ARGUMENT =
-  "step.stays takes one argument, so it sees only the state before a step. What holds in each state belongs under always.";
+  "step.stays takes one argument, so it sees only the state before a step. What holds in each state belongs under always. If this is meant, name the second argument too.";
 workplace.write(
   "own/roles/spec.ts",
   specWith(`always: { follows: (s) => !s.role.laeder }, step: { stays: (s) => s.role.leader }`),

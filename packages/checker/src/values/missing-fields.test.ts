@@ -7,6 +7,7 @@ import { resultJson } from "../report/json.ts";
 import { run } from "../run.ts";
 import { countingCluster } from "../testing/counting.ts";
 import type { CountSignature } from "../testing/counting.ts";
+import { MissingFields } from "./missing-fields.ts";
 
 /** A state as JavaScript sees it. */
 type Untyped = { readonly [field: string]: Untyped };
@@ -167,4 +168,14 @@ test("there is no warning for Node's deep equality, a test for a text, or a mode
   );
   const { verdict, missingFields } = await run(changing);
   expect([verdict, missingFields]).toEqual(["holds", []]);
+});
+
+test("a field of volatile may be read of the disk if some durable state has it too", () => {
+  const fields = new MissingFields(() => ({ texts: new Set(["vote"]), lengthMax: 32 }));
+  const state = { durable: {}, volatile: { vote: 1 } };
+  fields.onNodeState(state);
+  fields.watchNow("it", [{ id: "a", up: true, disk: {}, timers: [], state }], ({ disk }) => Reflect.get(disk, "vote"));
+  expect(fields.sentences()).toHaveLength(1);
+  fields.onNodeState({ ...state, durable: { vote: 1 } });
+  expect(fields.sentences()).toEqual([]);
 });

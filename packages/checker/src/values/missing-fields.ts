@@ -27,7 +27,7 @@ type Place = "state" | { readonly name: string; readonly otherName: string; read
 
 interface Missing {
   readonly reader: string;
-  /** The warning holds only if no state has this field. Null if it holds anyway. */
+  /** The warning holds only if no state has this field, or this path such as `durable.term`. Null if it holds anyway. */
   readonly field: string | null;
   /** The rest of the sentence that begins with the reader. */
   readonly says: string;
@@ -53,6 +53,9 @@ export class MissingFields {
   readonly #textsMet: () => TextsMet;
   /** By reader: how often `watch` was asked. */
   readonly #calls = new Map<string, number>();
+
+  /** The fields that the two parts of nodes' states have had. */
+  readonly #ofParts = { durable: new Set<string>(), volatile: new Set<string>() };
 
   constructor(textsMet: () => TextsMet) {
     this.#textsMet = textsMet;
@@ -98,7 +101,12 @@ export class MissingFields {
   /** A protocol has returned this state of a node. A field that it puts at the top is probably missing further down. */
   onNodeState(state: object): void {
     for (const field in state) {
-      if (field === "durable" || field === "volatile") continue;
+      if (field === "durable" || field === "volatile") {
+        const part: unknown = Reflect.get(state, field);
+        if (typeof part === "object" && !ArrayBuffer.isView(part))
+          for (const own in part) this.#ofParts[field].add(own);
+        continue;
+      }
       const says = `puts ${field} into a node's state beside durable and volatile. It belongs into one of these.`;
       this.#missing.set(`a protocol puts ${field}`, { reader: "a protocol", field: null, says });
     }
@@ -114,7 +122,9 @@ export class MissingFields {
   }
 
   seen(): FieldsSeen {
-    return { missing: this.save(), met: this.#textsMet() };
+    const { texts, lengthMax } = this.#textsMet();
+    const paths = STATE_FIELDS.flatMap((part) => Array.from(this.#ofParts[part], (field) => `${part}.${field}`));
+    return { missing: this.save(), met: { texts: new Set([...texts, ...paths]), lengthMax } };
   }
 
   /** What was noted so far. A search that is continued need not call these functions again. */
@@ -137,7 +147,7 @@ export class MissingFields {
     }
     if (place !== null && hasAll(place.other, [field]) && !Array.isArray(place.other)) {
       const says = `reads ${field} of a node's ${place.name}, which lacks it. It is in ${place.otherName}.`;
-      this.#missing.set(key, { reader, field: null, says });
+      this.#missing.set(key, { reader, field: `${place.name === "volatile" ? "volatile" : "durable"}.${field}`, says });
       return;
     }
     const hint = Array.isArray(record) ? ON_LIST : didYouMean(field, Object.keys(record));
