@@ -99,7 +99,7 @@ test("a constraint may exclude the initial states of all runs, but not of the mo
   for (const result of await begin(() => false)) expect(result).toBeInstanceOf(SubjectError);
 });
 
-test("each run chooses among the initial states anew", async () => {
+test("each run chooses among all initial states", async () => {
   const initial = () => [0, 1, 2, 3].map((a) => ({ a }));
   const subject = model({ a: value(0) }, { initial, actions: () => ({}), deadlock: "allowed" });
   expect((await simulate(subject, { runsMax: 50 })).distinct).toBe(4);
