@@ -99,12 +99,12 @@ test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", 
   });
 });
 
+const IDLE = { protocol: counting, config: { peer: nodeId("a"), max: 0 } };
+const TWO_OF_THREE_STOP = { nodes: { first: IDLE, a: IDLE, b: IDLE }, clients: {}, faults: { crashStop: 2 } };
+
 test("a transition that sleeps is still tested by a refinement that has read more since", () => {
-  const node = { protocol: counting, config: { peer: nodeId("a"), max: 0 } };
   const subject = countingCluster({
-    nodes: { first: node, a: node, b: node },
-    clients: {},
-    faults: { crashStop: 2 },
+    ...TWO_OF_THREE_STOP,
     refines: {
       // It reads a only once another node has stopped. After b, a must not stop.
       order: {
@@ -132,11 +132,8 @@ test("a transition that sleeps is still tested by a refinement that has read mor
 });
 
 test("a new process finds what a refinement reads in each waiting state, not only in the first one", () => {
-  const node = { protocol: counting, config: { peer: nodeId("a"), max: 0 } };
   const subject = countingCluster({
-    nodes: { first: node, a: node, b: node },
-    clients: {},
-    faults: { crashStop: 2 },
+    ...TWO_OF_THREE_STOP,
     refines: {
       // In the first state that waits, it reads neither a nor b. After a, b must not stop.
       order: {

@@ -79,7 +79,7 @@ export class SleepSets {
     this.now.asleepOptions |= this.#heard ? bit | (bit << OPTION_BITS) : bit;
   }
 
-  /** After a transition that is not a node's, or a duplicate, nothing sleeps. */
+  /** Nothing sleeps after a duplicate, or after a transition that is not a node's. */
   wakeAll(): void {
     wake(this.after);
   }
