@@ -2,10 +2,9 @@ import { createHash } from "node:crypto";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorText } from "@quorate/core/words";
-import type { Plugin } from "esbuild";
 import { esbuild } from "../esbuild.ts";
 import { EXIT, UserError } from "../exit.ts";
-import { FINDING } from "../mutants/compile.ts";
+import { FINDING, MISSING_PACKAGES } from "../mutants/compile.ts";
 
 /** The part of the checker that explores states. Installed packages contain it too. */
 const ENGINE = fileURLToPath(new URL("../../src/run.ts", import.meta.url));
@@ -49,16 +48,3 @@ export async function hashOfSources(
     );
   }
 }
-
-/** A package that is only imported when it is needed may be missing: the spec runs without it too. */
-const MISSING_PACKAGES: Plugin = {
-  name: "missing-packages",
-  setup: (bundler) => {
-    bundler.onResolve({ filter: /^[^./]/ }, async ({ path, kind, pluginData, ...place }) => {
-      // This function is called for its own question too.
-      if (kind !== "dynamic-import" || pluginData === MISSING_PACKAGES) return undefined;
-      const found = await bundler.resolve(path, { ...place, kind, pluginData: MISSING_PACKAGES });
-      return found.errors.length === 0 ? found : { path, external: true };
-    });
-  },
-};

@@ -12,6 +12,8 @@ import { selectIn } from "../catalog/catalog.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
 import { loadMutants, loadSpec } from "../catalog/load.ts";
 import { setting } from "../catalog/settings.ts";
+import { compileModules } from "../mutants/compile.ts";
+import { Linker } from "../mutants/linker.ts";
 import { loadMutantSpec } from "../mutants/load-mutant.ts";
 import { misfitText } from "../refinement/text.ts";
 import { reportSteps, reportTrace } from "../report/text.ts";
@@ -171,5 +173,7 @@ async function loadOrigin({ spec, mutant }: TraceOrigin, files: SpecFiles): Prom
   if (mutant === undefined) return loadSpec(files);
   const found = (await loadMutants(files)).find(({ id }) => id === mutant);
   if (found === undefined) throw new UserError(EXIT.load, `${spec} has no mutant ${mutant} any more.`);
-  return loadMutantSpec(files, found);
+  // In the same way as for the search that has found the trace.
+  const modules = await compileModules([files.specFile]);
+  return loadMutantSpec(files, found, modules === null ? null : new Linker(modules));
 }

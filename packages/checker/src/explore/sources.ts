@@ -1,7 +1,7 @@
 import type { Plugin } from "esbuild";
 import { esbuild } from "../esbuild.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
-import { FINDING } from "../mutants/compile.ts";
+import { FINDING, MISSING_PACKAGES } from "../mutants/compile.ts";
 
 export interface Sources {
   /** The files that could be found, with those of installed packages. In a clone these include the protocols and the checker. */
@@ -25,7 +25,7 @@ export async function sourcesOf({ specFile, manifestFile }: SpecFiles): Promise<
       bundle: true,
       format: "esm",
       loader: { ".node": "empty" },
-      plugins: [noting],
+      plugins: [noting, MISSING_PACKAGES],
     });
     return { files, isComplete: true };
   } catch {

@@ -6,6 +6,7 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BuildOptions, Plugin } from "esbuild";
 import { esbuild } from "../esbuild.ts";
+import { PLACE_NAMES } from "./place.ts";
 
 /** A module in the older format, which can be evaluated again beside its first copy. */
 export interface CompiledModule {
@@ -38,18 +39,34 @@ export const FINDING: Finding = {
   conditions: ["@quorate/source"],
 };
 
-const ONE_BY_ONE = {
-  ...FINDING,
-  format: "cjs",
-  // Errors name the places in the sources.
+/** Errors name the places in the sources. */
+const SOURCE_MAP = {
   sourcemap: "inline",
   sourcesContent: false,
   sourceRoot: new URL("/", import.meta.url).href,
-  define: { "import.meta": "importMeta" },
-  supported: { "dynamic-import": false },
+} as const;
+const OLDER_FORMAT = { format: "cjs", supported: { "dynamic-import": false } } as const;
+
+const ONE_BY_ONE = {
+  ...FINDING,
+  ...SOURCE_MAP,
+  define: PLACE_NAMES,
   // Nothing is written there.
   outdir: "/",
 } satisfies BuildOptions;
+
+/** A package that is only loaded when it is needed may be missing: the spec runs without it too. */
+export const MISSING_PACKAGES: Plugin = {
+  name: "missing-packages",
+  setup: (bundler) => {
+    bundler.onResolve({ filter: /^[^./]/ }, async ({ path, kind, pluginData, ...place }) => {
+      // This function is called for the questions of plugins too.
+      if ((kind !== "dynamic-import" && kind !== "require-call") || pluginData !== undefined) return undefined;
+      const found = await bundler.resolve(path, { ...place, kind, pluginData: MISSING_PACKAGES });
+      return found.errors.length === 0 ? undefined : { path, external: true };
+    });
+  },
+};
 
 /**
  * Leaves out the running checker, which need not be compiled for specs: it is loaded already. A project may have another version of
@@ -85,9 +102,11 @@ export async function compileModules(specFiles: readonly string[]): Promise<Comp
       format: "esm",
       outdir: "/",
       metafile: true,
-      plugins: [WITHOUT_CHECKER],
+      loader: { ".node": "empty" },
+      plugins: [WITHOUT_CHECKER, MISSING_PACKAGES],
     });
-    const modules = Object.entries(metafile.inputs);
+    // Node loads native addons itself.
+    const modules = Object.entries(metafile.inputs).filter(([path]) => !path.endsWith(".node"));
     const codes = await codesOf(modules.map(([path]) => resolve(path)));
     return new Map(
       modules.map(([path, { imports, format }], index) => [
@@ -124,8 +143,25 @@ export async function compileEdited(path: string, plugin: Plugin): Promise<strin
 /** The compiled modules at these paths, in their order. */
 async function codesOf(paths: readonly string[], plugins: Plugin[] = []): Promise<readonly string[]> {
   const entryPoints = paths.map((path, index) => ({ in: path, out: `${index}` }));
-  const { outputFiles } = await esbuild().build({ ...ONE_BY_ONE, entryPoints, plugins });
+  const options = { ...ONE_BY_ONE, ...OLDER_FORMAT, entryPoints, plugins, metafile: true } as const;
+  const { outputFiles, metafile } = await esbuild().build(options);
+  const formats = new Map(Object.entries(metafile.inputs).map(([path, { format }]) => [resolve(path), format]));
   const codes: string[] = [];
   for (const { path, text } of outputFiles) codes[Number(/(\d+)\.js$/.exec(path)?.[1])] = text;
-  return codes;
+  return Promise.all(
+    paths.map(async (path, index) => {
+      const code = codes[index] ?? "";
+      return formats.get(path) === "esm" && code.includes("__toESM") ? codeInTwoSteps(path, plugins) : code;
+    }),
+  );
+}
+
+/**
+ * For a module that may read another one's default export. If esbuild knows that a file is in the newer format, by its name or its
+ * package, it takes all exports of the other one together for the default. The second step has only a text.
+ */
+async function codeInTwoSteps(path: string, plugins: Plugin[]): Promise<string> {
+  const { outputFiles } = await esbuild().build({ ...ONE_BY_ONE, entryPoints: [path], plugins });
+  const options = { ...OLDER_FORMAT, sourcemap: "inline", sourcesContent: false, logLevel: "silent" } as const;
+  return (await esbuild().transform(outputFiles[0]?.text ?? "", options)).code;
 }

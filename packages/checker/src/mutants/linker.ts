@@ -1,22 +1,18 @@
 /** Evaluates compiled modules. Copies of a spec with different edits share all modules that an edit does not reach. */
 
 import { createRequire, isBuiltin } from "node:module";
-import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import * as checker from "../index.ts";
 import { CHECKER } from "./compile.ts";
 import type { CompiledModules } from "./compile.ts";
+import { PLACE, placeOf, withPrefix } from "./place.ts";
+import type { Place } from "./place.ts";
 
 interface Module {
   exports: unknown;
 }
 
-type Evaluate = (
-  module: Module,
-  exports: unknown,
-  require: (name: string) => unknown,
-  importMeta: { readonly url: string; readonly filename: string; readonly dirname: string },
-) => void;
+type Evaluate = (module: Module, exports: unknown, require: (name: string) => unknown, place: Place) => void;
 
 /** An edit imports a module that is not among the compiled ones. */
 export class UnknownImport extends Error {}
@@ -57,15 +53,27 @@ export class Linker {
         // Modules may import each other in a circle.
         loaded.set(path, module);
         const evaluate = path === edited ? this.#functionOf(path, code) : this.#functionAt(path);
-        evaluate(module, module.exports, (name) => required(path, name), placeOf(path));
+        const require = (name: string): unknown => required(path, name);
+        require.resolve = (name: string): string => createRequire(path).resolve(name);
+        try {
+          evaluate(module, module.exports, require, placeOf(path));
+        } catch (error) {
+          // The next mutant must not get half of it.
+          loaded.delete(path);
+          throw error;
+        }
       }
       return module.exports;
     };
     const required = (importer: string, name: string): unknown => {
-      const path = this.#modules.get(importer)?.imports[name];
-      if (path !== undefined) return exportsOf(path);
       if (isBuiltin(name)) return createRequire(importer)(name);
-      throw new UnknownImport(`${importer} imports ${name}`);
+      const known = this.#modules.get(importer)?.imports[name];
+      const isImport = this.#isStrict(importer);
+      if (known === undefined && isImport) throw new UnknownImport(`${importer} imports ${name}`);
+      // The name may be computed, or that of a package that need not be there.
+      const path = known ?? createRequire(importer).resolve(name);
+      if (path !== CHECKER && !this.#modules.has(path)) return createRequire(importer)(path);
+      return isImport && !this.#isStrict(path) ? asImported(exportsOf(path)) : exportsOf(path);
     };
     const exported = exportsOf(entry) as { readonly __esModule?: true; readonly default?: unknown };
     // A module that was written in the older format has one export.
@@ -90,18 +98,24 @@ export class Linker {
   }
 
   #functionOf(path: string, code: string): Evaluate {
-    return functionOf(path, code, this.#modules.get(path)?.isStrict === true);
+    return functionOf(path, code, this.#isStrict(path));
+  }
+
+  #isStrict(path: string): boolean {
+    return this.#modules.get(path)?.isStrict === true;
   }
 }
 
 /** A module's code as a function. Only for evaluated text does Node 20 use the map to the lines of the source. */
 function functionOf(path: string, code: string, isStrict: boolean): Evaluate {
   const directive = isStrict ? `"use strict";` : "";
-  const head = `(function (module, exports, require, importMeta) {${directive}`;
+  const head = `(function (module, exports, require, ${PLACE}) {${directive}`;
   // oxlint-disable-next-line no-eval -- the user's own source, which is loaded to be run
-  return (0, eval)(`${head}${code}\n})\n//# sourceURL=${pathToFileURL(path).href}`) as Evaluate;
+  return (0, eval)(`${withPrefix(head, code)}\n})\n//# sourceURL=${pathToFileURL(path).href}`) as Evaluate;
 }
 
-function placeOf(path: string): Parameters<Evaluate>[3] {
-  return { url: pathToFileURL(path).href, filename: path, dirname: dirname(path) };
+/** What an `import` gets of a module in the older format: all its exports are the default, even if it says that it was compiled. */
+function asImported(exported: unknown): unknown {
+  const { __esModule: isCompiled } = (exported ?? {}) as { readonly __esModule?: unknown };
+  return isCompiled === true ? { ...(exported as object), __esModule: true, default: exported } : exported;
 }

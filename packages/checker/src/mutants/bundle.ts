@@ -1,0 +1,35 @@
+/** The slow way to compile a mutant. It also works with an `await` outside of functions, and with an edit that adds an import. */
+
+import { esbuild } from "../esbuild.ts";
+import { FINDING, MISSING_PACKAGES } from "./compile.ts";
+import type { Edit } from "./edit.ts";
+import { PLACE, PLACE_NAMES, placeOf, withPrefix } from "./place.ts";
+
+const SCRIPT = /\.[cm]?[jt]sx?$/;
+
+/** The text of one module that has a spec and all that it imports, with an edit. */
+export async function bundleEdited(specFile: string, edit: Edit): Promise<string> {
+  const { outputFiles } = await esbuild().build({
+    ...FINDING,
+    entryPoints: [specFile],
+    bundle: true,
+    format: "esm",
+    define: { ...PLACE_NAMES, "require.resolve": "__quorateRequire.resolve" },
+    // Modules in the older format need `require` for whatever is not in the bundle.
+    banner: {
+      js: `import { createRequire as __quorateRequireAt } from "node:module"; const require = ${requireAt(specFile)};`,
+    },
+    plugins: [edit.plugin(withPlace), MISSING_PACKAGES],
+  });
+  return outputFiles[0]?.text ?? "";
+}
+
+function withPlace(source: string, path: string): string {
+  if (!SCRIPT.test(path)) return source;
+  return withPrefix(`var ${PLACE} = ${JSON.stringify(placeOf(path))}, __quorateRequire = ${requireAt(path)};`, source);
+}
+
+/** Code for the `require` of a file. esbuild drops it where it is not used. */
+function requireAt(path: string): string {
+  return `/* @__PURE__ */ __quorateRequireAt(${JSON.stringify(path)})`;
+}
