@@ -65,7 +65,11 @@ function manifestFaults(folder: string, names: readonly string[]): readonly stri
     // Beside a manifest, other data files are fine. Without one, a data file is probably the manifest.
     return hasManifest ? isNearly(stem(name), "manifest", 2) : !OTHER_JSON.test(name);
   });
-  return misnamed.map((name) => misnaming(folder, name, "a manifest", "manifest.json"));
+  return misnamed.map((name) =>
+    isNearly(stem(name), "manifest", 2)
+      ? misnaming(folder, name, "a manifest", "manifest.json")
+      : misnaming(folder, name, "a manifest", "manifest.json", "move it to another folder, or add a manifest"),
+  );
 }
 
 function mutantsFaults(folder: string, names: readonly string[]): readonly string[] {
@@ -76,8 +80,14 @@ function mutantsFaults(folder: string, names: readonly string[]): readonly strin
   return misnamed.map((name) => misnaming(folder, name, "a list of mutants", "mutants.ts"));
 }
 
-function misnaming(folder: string, name: string, what: string, rightName: string): string {
-  return `${join(folder, name)} looks like ${what}, but is ignored under this name. Rename it to ${rightName}; or, if it is something else, give it a less similar name.`;
+function misnaming(
+  folder: string,
+  name: string,
+  what: string,
+  rightName: string,
+  otherwise = "give it a less similar name",
+): string {
+  return `${join(folder, name)} looks like ${what}, but is ignored under this name. Rename it to ${rightName}; or, if it is something else, ${otherwise}.`;
 }
 
 /** A file's name without its extension, in lower case. */
