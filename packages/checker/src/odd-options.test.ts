@@ -10,6 +10,17 @@ test("a property of steps with one argument is odd, and one with none or two is 
   ]);
 });
 
+test("a rest parameter and one with a default count as a second one, and a method is a function like others", () => {
+  const step = {
+    rest: (before: unknown, ...rest: readonly unknown[]) => before !== rest[0],
+    optional: (before: unknown, after: unknown = null) => before !== after,
+    method(before: unknown) {
+      return before !== null;
+    },
+  };
+  expect(oddOptionsOf(countingCluster({ step }))).toEqual([expect.stringMatching(/^step\.method takes one/)]);
+});
+
 test.for([
   [{ mayCrash: [], crashStop: 1 }, 1],
   [{ mayCrash: [], crashRecovery: "unlimited" }, 1],

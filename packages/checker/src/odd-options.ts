@@ -1,5 +1,6 @@
 /** Options that are valid, and probably check less than their author thinks. */
 
+import { parseExpressionAt } from "acorn";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Model } from "./model/model.ts";
 
@@ -15,11 +16,28 @@ export function oddOptionsOf(subject: Cluster | Model): readonly string[] {
 /** Such a function never sees a state in which a run ends. */
 function ignoringAfter(option: string, properties: Functions = {}): readonly string[] {
   return Object.keys(properties)
-    .filter((name) => properties[name]?.length === 1)
+    .filter((name) => takesOneArgument(properties[name]))
     .map(
       (name) =>
         `${option}.${name} takes one argument, so it sees only the state before a step. What holds in each state belongs under always. If this is meant, name the second argument too.`,
     );
+}
+
+/** A function's length does not count a rest parameter, or one with a default. */
+function takesOneArgument(property: Functions[string]): boolean {
+  if (property?.length !== 1) return false;
+  const text = Function.prototype.toString.call(property);
+  return (parametersIn(text) ?? parametersIn(`function ${text}`)) === 1 && !/\barguments\b/.test(text);
+}
+
+/** Null if the text is not a function by itself, as that of a method. */
+function parametersIn(text: string): number | null {
+  try {
+    const node = parseExpressionAt(text, 0, { ecmaVersion: "latest" });
+    return "params" in node ? node.params.length : null;
+  } catch {
+    return null;
+  }
 }
 
 function idleCrashes({ faults = {} }: Cluster["options"]): readonly string[] {

@@ -264,6 +264,26 @@ test("a misspelt field that was noticed before the checkpoint is reported after 
   expect((await run(misspeltCounter(), { checkpoint })).missingFields).toEqual([MISSPELT]);
 });
 
+test("an optional durable field that only states before the checkpoint had is not reported after it", async () => {
+  const protocol: typeof counting = {
+    ...counting,
+    step: (config, state, input) => {
+      const step = counting.step(config, state, input);
+      if (input.type !== "receive" || input.message.count !== 1) return step;
+      const durable = { ...step.state.durable, seen: true };
+      return { ...step, state: { ...step.state, durable } };
+    },
+  };
+  const subject = (): Cluster =>
+    countingCluster({
+      protocol,
+      always: { holds: ({ nodes }) => nodes.every(({ disk }) => Reflect.get(disk, "seen") !== false) },
+    });
+  const checkpoint = place();
+  expect(await run(subject(), { checkpoint, depthMax: 4 })).toMatchObject({ limit: "max-depth" });
+  expect(await run(subject(), { checkpoint })).toMatchObject({ verdict: "holds", missingFields: [] });
+});
+
 test("a continued search that fills the memory already goes on on the disk at once", async () => {
   const checkpoint = place();
   const system = systemOf(countingCluster());

@@ -54,6 +54,9 @@ test("a name that stands twice, and a model without properties, are warned of", 
   expect(JSON.parse((await workplace.check("run", "twice.ts", "--json")).stdout).warnings).toEqual([
     "the model has no properties.",
   ]);
+  expect((await workplace.check("simulate", "twice.ts", "--runs", "1")).stdout).toContain(
+    "the model has no properties.",
+  );
 });
 
 test("a table has the warnings of its models", async () => {

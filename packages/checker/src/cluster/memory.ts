@@ -36,5 +36,9 @@ export class ClusterMemory implements SystemMemory {
     for (const name of actions) this.#actions.named(name);
     outcomes.envelopes.load(messages, (message) => outcomes.envelope(message));
     for (const [slot, known] of values.entries()) this.#system.tableOf(slot).load(known);
+    // The steps that led to these states may not be computed again.
+    for (const { values: locals } of outcomes.locals) {
+      for (const local of locals) if (local.status === "up") this.#system.missingFields?.onNodeState(local.memory);
+    }
   }
 }

@@ -13,6 +13,7 @@ import type { Model } from "../model/model.ts";
 import { oddOptionsOf } from "../odd-options.ts";
 import { keyOf } from "../properties.ts";
 import type { PropertyId } from "../properties.ts";
+import { NO_PROPERTIES } from "../report/warnings.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 import { open, SubjectError } from "../run.ts";
 import { replay } from "../trace/replay.ts";
@@ -136,21 +137,26 @@ export async function simulateWith(
   const isToShorten = fault !== null && late === null;
   const shortest = isToShorten ? await shortestOf(shorterPaths(system, path, fault), watchdog, mayGoOn) : null;
   const trace = fault === null ? null : traceOfPath(system, shortest ?? path);
-  const warnings = fault === null ? warningsOf(subject, system) : [];
+  const properties = propertiesOf(system, runs.reached, fault, trace, watchdog);
+  const warnings = fault === null ? warningsOf(subject, system, properties) : [];
   return {
     ...progress(),
     ...(warnings.length === 0 ? {} : { warnings }),
-    properties: propertiesOf(system, runs.reached, fault, trace, watchdog),
+    properties,
     failure: fault?.type === "failed" ? { error: fault.error, trace: trace ?? [] } : null,
     found: fault === null ? null : { seed: runs.seed, steps: path.length - 1 },
     coverage: coverage.entries,
   };
 }
 
-function warningsOf(subject: Cluster | Model, { missingFields }: System): readonly string[] {
+function warningsOf(
+  subject: Cluster | Model,
+  { missingFields }: System,
+  properties: readonly PropertyResult[],
+): readonly string[] {
   // A state that no run has reached may have such a field.
   const ofFields = (missingFields?.sentences() ?? []).map((sentence) => `in these runs, ${sentence}`);
-  return [...ofFields, ...oddOptionsOf(subject)];
+  return [...ofFields, ...oddOptionsOf(subject), ...(properties.length === 0 ? [NO_PROPERTIES] : [])];
 }
 
 /** @throws SubjectError if the constraint lets no initial state be explored */
