@@ -8,14 +8,19 @@ import type { Call } from "./requests.ts";
 export const CLIENTS = 100;
 const CONNECTIONS = 8;
 
-export function once(endpoints: readonly string[], call: Call): Promise<void> {
-  return answered(endpoints, call, () => undefined);
+/** Drops the response. To put a long one together takes this process a second, which would count as part of the member's job. */
+export async function once(endpoints: readonly string[], { path, request }: Call): Promise<void> {
+  await connected(endpoints, (connection) => connection.call(path, request, "dropped"));
 }
 
-export async function answered<T>(endpoints: readonly string[], call: Call, read: (response: Buffer) => T): Promise<T> {
+export async function answered<T>(endpoints: readonly string[], { path, request }: Call, read: (response: Buffer) => T): Promise<T> {
+  return read(await connected(endpoints, (connection) => connection.call(path, request)));
+}
+
+async function connected<T>(endpoints: readonly string[], use: (connection: Connection) => Promise<T>): Promise<T> {
   const connection = new Connection(endpoints[0] ?? "");
   try {
-    return read(await connection.call(call.path, call.request));
+    return await use(connection);
   } finally {
     connection.close();
   }

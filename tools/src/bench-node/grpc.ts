@@ -45,8 +45,12 @@ export class Connection {
     this.#session.on("error", () => undefined);
   }
 
-  /** Makes one call. Resolves with the response's bytes without the header, or rejects with gRPC's status. */
-  call(path: string, request: Buffer): Promise<Buffer> {
+  /**
+   * Makes one call. Resolves with the response's bytes without the header, or rejects with gRPC's status.
+   *
+   * @param response if it is dropped, the result has no bytes
+   */
+  call(path: string, request: Buffer, response: "kept" | "dropped" = "kept"): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       const stream = this.open(path);
       const pieces: Buffer[] = [];
@@ -57,7 +61,8 @@ export class Connection {
       stream.on("trailers", (headers) => {
         status = String(headers["grpc-status"] ?? status);
       });
-      stream.on("data", (piece: Buffer) => pieces.push(piece));
+      if (response === "kept") stream.on("data", (piece: Buffer) => pieces.push(piece));
+      else stream.resume();
       stream.on("error", reject);
       stream.on("close", () => {
         if (status === "0") resolve(Buffer.concat(pieces).subarray(HEAD_BYTES));
