@@ -114,7 +114,8 @@ export interface Selection {
  * @throws UserError if there is no such spec, with similar names
  */
 export function select(word: string, root: () => string, given?: string): readonly Selection[] {
-  const colon = word.lastIndexOf(":");
+  // A path may have a colon of its own.
+  const colon = isPath(word) && existsSync(word) ? -1 : word.lastIndexOf(":");
   const [name, model] = colon > 0 ? [word.slice(0, colon), word.slice(colon + 1)] : [word, null];
   if (isPath(name)) return [{ files: fileAt(name), model }];
   const { specs, overlooked } = listing(root());

@@ -1,6 +1,6 @@
 /** `quorate-check replay --emit-test` writes a saved counterexample as a test. */
 
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
@@ -27,7 +27,7 @@ export function emitTest(
   if (existsSync(test)) {
     throw new UserError(EXIT.usage, `${test} exists already. Name another file: --emit-test my.test.ts`);
   }
-  const path = relative(dirname(resolve(test)), specFile)
+  const path = relative(realPathOf(dirname(resolve(test))), realPathOf(specFile))
     .split(sep)
     .join("/");
   const fault = write(test, [testText(origin, trace, path.startsWith("../") ? path : `./${path}`)]);
@@ -40,8 +40,14 @@ export function emitTest(
   return EXIT.ok;
 }
 
+/** Imports begin at a file's real place. The last parts of the path need not exist yet. */
+function realPathOf(path: string): string {
+  if (existsSync(path)) return realpathSync(path);
+  return dirname(path) === path ? path : join(realPathOf(dirname(path)), basename(path));
+}
+
 /** The spec's folder, or this one if the spec is an installed package. */
 function besideSpec(specFile: string, property: string): string {
-  const name = `${basename(specFile).replace(/\.[cm]?[jt]s$/, "")}.${property.replace(/[^\w-]+/g, "-")}.test.ts`;
+  const name = `${basename(specFile).replace(/\.[cm]?[jt]s$/, "")}.${property.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, "-")}.test.ts`;
   return specFile.includes(`${sep}node_modules${sep}`) ? name : join(relative(".", dirname(specFile)), name);
 }

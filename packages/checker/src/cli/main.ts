@@ -275,6 +275,9 @@ program.allowExcessArguments().action(async (options: GateOptions, { args: [word
   await finishSaving(options, gateCommand);
 });
 
+/** How long the process may take to end by itself once the command is done. */
+const LINGER_MS = 1_000;
+
 process.on("uncaughtException", (error) => process.exit(exitCodeOf(blameUncaught(error))));
 // Node emits this only if it has nothing left to do.
 process.on("beforeExit", endWaiting);
@@ -283,6 +286,13 @@ await program.parseAsync().catch((error: unknown) => {
   finish(exitCodeOf(error));
 });
 process.off("beforeExit", endWaiting).off("exit", rejectEarlySuccess);
+setTimeout(() => void exitAfterOutput(), LINGER_MS).unref();
+
+/** A timer or a socket of a spec would keep the process alive for ever. */
+async function exitAfterOutput(): Promise<void> {
+  for (const stream of [process.stdout, process.stderr]) await new Promise((written) => stream.write("", written));
+  process.exit();
+}
 
 /** Node 22 and later would exit with 13 and a warning about the command's own code. */
 function endWaiting(): void {

@@ -104,5 +104,5 @@ function freeFile(
 
 function fileName({ spec, model, mutant }: TraceTarget, property: string): string {
   const parts = [spec.replace(/\.[cm]?[jt]s$/, ""), mutant === undefined ? model : `mutant-${mutant}`, property];
-  return `${parts.map((part) => part.replace(/[^\w-]+/g, "-").replace(/^-+|-+$/g, "")).join("-")}.itf.json`;
+  return `${parts.map((part) => part.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, "-").replace(/^-+|-+$/g, "")).join("-")}.itf.json`;
 }
