@@ -1,9 +1,13 @@
 // Loads a user's spec from any folder: as a module even if package.json does not say so, and with this checker's packages if
 // the project has none of its own. In a clone these packages are compiled.
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { isBuiltin } from "node:module";
+import { dirname } from "node:path";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { createPathsMatcher, getTsconfig } from "get-tsconfig";
 
 const isOwn = (specifier) => specifier.startsWith("@quorate/");
+const isOfProject = (url = "") => url.startsWith("file:") && !url.includes("/node_modules/");
 
 /** Syntax that only modules have: `import` or `export` at the beginning of a line. */
 const MODULE_SYNTAX =
@@ -12,15 +16,17 @@ const MODULE_SYNTAX =
 /** TypeScript is always a module; JavaScript in a CommonJS project is one if it uses module syntax. */
 function isModule({ url, format }) {
   if (/\.ts(\?|$)/.test(url)) return true;
-  if (format === "module" || !url.startsWith("file:") || url.includes("/node_modules/")) return false;
+  if (format === "module" || !isOfProject(url)) return false;
   return /\.(js|cts)(\?|$)/.test(url) && MODULE_SYNTAX.test(readFileSync(fileURLToPath(url), "utf8"));
 }
 
 /** The compiled modules by their sources, both as URLs. */
 let compiled = {};
+/** Gets the path of each file of the project that is imported. */
+let port;
 
-export function initialize(modules) {
-  compiled = modules;
+export function initialize(data) {
+  ({ compiled, port } = data);
 }
 
 const isCompiled = (url) => url?.includes("/node_modules/.cache/quorate/") ?? false;
@@ -31,26 +37,67 @@ export function load(url, context, nextLoad) {
   return { format: "module", source: readFileSync(fileURLToPath(url), "utf8"), shortCircuit: true };
 }
 
-function asModule(resolved) {
+/** The query that gives a spec its own copies of the project's modules: see `src/catalog/spec-scope.ts`. */
+const SCOPE = /[?&](quorate-spec=\d+)/;
+
+function inScopeOf(importer, url) {
+  const [, scope] = SCOPE.exec(importer ?? "") ?? [];
+  return scope === undefined || SCOPE.test(url) ? url : `${url}${url.includes("?") ? "&" : "?"}${scope}`;
+}
+
+function asModule(resolved, specifier, { parentURL, conditions }) {
   const url = compiled[resolved.url];
   if (url !== undefined) return { url, format: "module", shortCircuit: true };
-  return isModule(resolved) ? { ...resolved, format: "module" } : resolved;
+  const found = isModule(resolved) ? { ...resolved, format: "module" } : resolved;
+  if (isOwn(specifier) || !isOfProject(found.url)) return found;
+  port.postMessage(fileURLToPath(found.url));
+  return new Set(conditions).has("require") ? found : { ...found, url: inScopeOf(parentURL, found.url) };
+}
+
+const tsconfigs = new Map();
+
+/** Where the `paths` of the `tsconfig.json` nearest to the importer lead. tsx knows only that of the current folder. */
+function nearestPaths(specifier, importer) {
+  if (/^[./]|^\w+:/.test(specifier) || isBuiltin(specifier) || !isOfProject(importer)) return [];
+  if (process.env.TSX_TSCONFIG_PATH !== undefined) return [];
+  try {
+    const tsconfig = getTsconfig(dirname(fileURLToPath(importer)), undefined, tsconfigs);
+    const paths = tsconfig === null ? [] : (createPathsMatcher(tsconfig)?.(specifier) ?? []);
+    return paths.map((path) => pathToFileURL(path).href);
+  } catch {
+    // An import that needs this file fails without it.
+    return [];
+  }
+}
+
+/** The arguments with which to look for an import, until it is found. The error of the last ones counts. */
+function attemptsFor(specifier, context) {
+  const names = [...nearestPaths(specifier, context.parentURL), specifier];
+  const fromChecker = isOwn(specifier) ? [[specifier, { ...context, parentURL: import.meta.url }]] : [];
+  return [...names.map((name) => [name, context]), ...fromChecker];
 }
 
 export async function resolve(specifier, context, nextResolve) {
-  const resolved = await nextResolve(specifier, context).catch((error) => {
-    if (!isOwn(specifier)) throw error;
-    return nextResolve(specifier, { ...context, parentURL: import.meta.url });
-  });
-  return asModule(resolved);
+  let fault;
+  for (const [name, from] of attemptsFor(specifier, context)) {
+    try {
+      return asModule(await nextResolve(name, from), specifier, context);
+    } catch (error) {
+      fault = error;
+    }
+  }
+  throw fault;
 }
 
 /** The same for versions of Node that expect synchronous hooks. */
 export function resolveSync(specifier, context, nextResolve) {
-  try {
-    return asModule(nextResolve(specifier, context));
-  } catch (error) {
-    if (!isOwn(specifier)) throw error;
-    return asModule(nextResolve(specifier, { ...context, parentURL: import.meta.url }));
+  let fault;
+  for (const [name, from] of attemptsFor(specifier, context)) {
+    try {
+      return asModule(nextResolve(name, from), specifier, context);
+    } catch (error) {
+      fault = error;
+    }
   }
+  throw fault;
 }

@@ -5,9 +5,13 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as module from "node:module";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 
-/** From this version on, Node warns about asynchronous hooks. */
-const SYNCHRONOUS_SINCE = 26;
+/** Where tsx has synchronous hooks, ours have to be so too, or they would come second. Node 26 also warns about asynchronous ones. */
+function hasSynchronousHooks() {
+  const isAtLeast = (version) => process.versions.node.localeCompare(version, "en", { numeric: true }) >= 0;
+  return isAtLeast("25.1") || (isAtLeast("24.11.1") && !isAtLeast("25")) || (isAtLeast("22.22.3") && !isAtLeast("23"));
+}
 
 /** The modules that the command and its threads begin with, and the one that tells them how specs are loaded. */
 const BEGINNINGS = [
@@ -37,6 +41,7 @@ export async function start(beginning) {
     return urlOf(url);
   };
   importing.engine = engine;
+  importing.takeFiles = takeFiles;
   await import(urlOf(beginning));
 }
 
@@ -83,13 +88,23 @@ function specsIn(folder) {
   });
 }
 
+/** The hooks, which may run in another thread, send the paths of imported files here. */
+const imported = new MessageChannel();
+
+function takeFiles() {
+  const files = [];
+  for (let next; (next = receiveMessageOnPort(imported.port1));) files.push(next.message);
+  return files;
+}
+
 /** From now on, modules in TypeScript can be imported. */
 async function allowSources(compiled) {
   const { register } = await import("tsx/esm/api");
   register();
-  if (Number.parseInt(process.versions.node, 10) >= SYNCHRONOUS_SINCE) {
+  const data = { compiled, port: imported.port2 };
+  if (hasSynchronousHooks()) {
     const { initialize, load, resolveSync } = await import("./hooks.mjs");
-    initialize(compiled);
+    initialize(data);
     module.registerHooks({ resolve: resolveSync, load });
-  } else module.register(new URL("./hooks.mjs", import.meta.url), { data: compiled });
+  } else module.register(new URL("./hooks.mjs", import.meta.url), { data, transferList: [data.port] });
 }

@@ -13,7 +13,11 @@ export async function once(endpoints: readonly string[], { path, request }: Call
   await connected(endpoints, (connection) => connection.call(path, request, "dropped"));
 }
 
-export async function answered<T>(endpoints: readonly string[], { path, request }: Call, read: (response: Buffer) => T): Promise<T> {
+export async function answered<T>(
+  endpoints: readonly string[],
+  { path, request }: Call,
+  read: (response: Buffer) => T,
+): Promise<T> {
   return read(await connected(endpoints, (connection) => connection.call(path, request)));
 }
 

@@ -10,11 +10,12 @@ import type { SpecFiles } from "./catalog.ts";
 import { duplicateKeysIn } from "./duplicate-keys.ts";
 import { importing } from "./importing.ts";
 import { isShipped } from "./shipped.ts";
+import { enterScope } from "./spec-scope.ts";
 import { syntaxErrorFrom } from "./syntax-error.ts";
 import { withTsconfig } from "./tsconfig.ts";
 
 export async function loadSpec({ specFile }: SpecFiles): Promise<Spec> {
-  const spec = asSpec(specFile, await importDefault(specFile));
+  const spec = asSpec(specFile, await importDefault(specFile, await enterScope(specFile)));
   await warnOfDuplicates(specFile);
   return spec;
 }
@@ -42,8 +43,8 @@ export function asSpec(file: string, value: unknown): Spec {
 }
 
 /** The mutants in a spec's mutants file. */
-export async function loadMutants({ mutantsFile }: SpecFiles): Promise<readonly Mutant[]> {
-  const value = await importDefault(mutantsFile);
+export async function loadMutants({ specFile, mutantsFile }: SpecFiles): Promise<readonly Mutant[]> {
+  const value = await importDefault(mutantsFile, await enterScope(specFile));
   if (!Array.isArray(value) || !value.every(isMutant)) {
     const wrong = Array.isArray(value) ? value.findIndex((item) => !isMutant(item)) : -1;
     const fault = Array.isArray(value) ? ` ${faultOfMutant(value[wrong], wrong)}` : "";
@@ -58,11 +59,14 @@ export async function loadMutants({ mutantsFile }: SpecFiles): Promise<readonly 
 }
 
 /** The default export of a file. @throws UserError if it cannot be loaded */
-export async function importDefault(file: string): Promise<unknown> {
+export async function importDefault(file: string, query = ""): Promise<unknown> {
   try {
     const url = await importing.urlOf(pathToFileURL(file).href);
-    const loaded = (await import(url)) as { readonly default?: unknown };
-    return loaded.default;
+    const loaded = (await import(url + query)) as { readonly default?: unknown };
+    // A module may have been compiled to the older format.
+    return isRecord(loaded.default) && loaded.default["__esModule"] === true
+      ? loaded.default["default"]
+      : loaded.default;
   } catch (error) {
     ignoreAgain(error);
     throw new UserError(EXIT.load, `${file} can't be loaded: ${await withTsconfig(await loadingReason(error, file))}`);

@@ -5,5 +5,9 @@ import { importing } from "./importing.ts";
 /** Whether a spec is installed, or one that a clone has compiled. Their authors have seen the warnings, and looking for them takes time. */
 export async function isShipped(specFile: string): Promise<boolean> {
   const { href } = pathToFileURL(specFile);
-  return specFile.split(sep).includes("node_modules") || (await importing.urlOf(href)) !== href;
+  return isInstalled(specFile) || (await importing.urlOf(href)) !== href;
+}
+
+export function isInstalled(file: string): boolean {
+  return file.split(sep).includes("node_modules");
 }

@@ -1,10 +1,13 @@
 import { createHash } from "node:crypto";
+import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorText } from "@quorate/core/words";
 import { esbuild } from "../esbuild.ts";
 import { EXIT, UserError } from "../exit.ts";
-import { FINDING, MISSING_PACKAGES } from "../mutants/compile.ts";
+import { FINDING } from "../mutants/compile.ts";
+import { AS_IN_NODE } from "./resolving.ts";
+import { filesLoadedFor } from "./spec-scope.ts";
 
 /** The part of the checker that explores states. Installed packages contain it too. */
 const ENGINE = fileURLToPath(new URL("../../src/run.ts", import.meta.url));
@@ -33,18 +36,35 @@ export async function hashOfSources(
       bundle: true,
       format: "esm",
       loader: { ".node": "empty" },
-      plugins: [MISSING_PACKAGES],
+      plugins: [AS_IN_NODE],
+      metafile: true,
       // The names of files would stay in comments and in the names of modules.
       minify: true,
       legalComments: "none",
     });
-    return createHash("sha256")
-      .update(bundle.outputFiles[0]?.contents ?? "")
-      .digest("hex");
+    const inputs = Object.values(bundle.metafile.outputs).flatMap((output) => Object.entries(output.inputs));
+    const bundled = new Set(inputs.flatMap(([file, { bytesInOutput }]) => (bytesInOutput > 0 ? [resolve(file)] : [])));
+    // esbuild does not follow computed names, and drops imports that a package declares to be without effect.
+    const others = [...new Set(files.flatMap(filesLoadedFor))].filter((file) => !bundled.has(file));
+    const texts = [bundle.outputFiles[0]?.text ?? "", ...(await Promise.all(others.map(codeIn))).sort()];
+    return createHash("sha256").update(texts.join("\0")).digest("hex");
   } catch (error) {
     throw new UserError(
       EXIT.load,
       `The sources of ${files.join(", ")} can't be read for ${purpose}: ${errorText(error)}`,
     );
   }
+}
+
+/** Without comments, if it is a script. */
+async function codeIn(file: string): Promise<string> {
+  // A spec may have tried to import a file that is not there.
+  const text = await readFile(file, "utf8").catch(() => "");
+  const options = { loader: "default", sourcefile: file, minifyWhitespace: true, logLevel: "silent" } as const;
+  return esbuild()
+    .transform(text, options)
+    .then(
+      ({ code }) => code,
+      () => text,
+    );
 }

@@ -8,6 +8,7 @@ import { findRoot, listSpecs } from "../catalog/catalog.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
 import type { Setting } from "../catalog/settings.ts";
+import { straySpecs } from "../catalog/stray-specs.ts";
 import { drawingOf } from "../diagram/drawing.ts";
 import { judge, reasonOf } from "../expectation.ts";
 import { reportModelLine } from "../report/model-line.ts";
@@ -44,7 +45,8 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   const jobs: Job[] = [];
   // One of them must not hide the results of all others.
   const unloadable: { readonly files: SpecFiles; readonly error: UserError }[] = [];
-  for (const files of listSpecs(folder)) {
+  const specs = listSpecs(folder);
+  for (const files of specs) {
     if (!existsSync(files.manifestFile)) {
       plain.note(`quorate-check: warning: ${files.name} has no manifest.json, so its counts are not checked.`);
     }
@@ -57,6 +59,9 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
       plain.note(`quorate-check: ${error.message}`);
       unloadable.push({ files, error });
     }
+  }
+  for (const file of straySpecs(folder, specs)) {
+    plain.note(`quorate-check: warning: the gate does not run ${file}. Name it spec.ts, in a folder of its own.`);
   }
   if (jobs.length + unloadable.length === 0)
     throw new UserError(EXIT.load, `No spec below ${folder} has a gate model.`);

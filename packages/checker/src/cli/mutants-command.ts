@@ -4,6 +4,7 @@
  */
 
 import { findRoot, isPath, listSpecs, selectIn } from "../catalog/catalog.ts";
+import { loadSpec } from "../catalog/load.ts";
 import type { Mutant, MutantReference } from "../mutants/mutant.ts";
 import type { RunResult } from "../run.ts";
 import { reportTrace } from "../report/text.ts";
@@ -41,6 +42,8 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
   if (missing !== undefined) throw new UserError(EXIT.load, `There is no mutant ${missing} ${among(word)}.`);
   if (jobs.length === 0)
     throw new UserError(EXIT.load, `There are no ${options.guards === true ? "guards" : "mutants"} ${among(word)}.`);
+  // The results have a hash of all that the specs load. A spec with a fault is reported with its mutants.
+  if (options.results !== undefined) for (const { files } of jobs) await loadSpec(files).catch(() => null);
   const run = await ShardRun.open(plain, jobs.map(workFor), options);
   const { console } = run;
   const own = run.indices.map((index) => jobs[index] as Job);

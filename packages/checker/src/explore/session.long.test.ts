@@ -35,6 +35,19 @@ test("an import is loaded once it exists, and again once its syntax error is gon
   await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "" });
 });
 
+test("a module with a computed name is watched too", async () => {
+  const workplace = new Workplace();
+  workplace.write("about.ts", `export const about = "first";`);
+  workplace.write("mine.ts", counter(`const { about } = await import(new URL("about.ts", import.meta.url).href);`));
+  const session = await start(join(workplace.folder, "mine.ts"));
+  onTestFinished(async () => {
+    await session.close();
+    workplace.remove();
+  });
+  workplace.write("about.ts", `export const about = "second";`);
+  await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "" });
+});
+
 test("a change while the spec is loaded for the first time is not missed", async () => {
   const workplace = new Workplace();
   const specFile = join(workplace.folder, "mine.ts");

@@ -48,6 +48,7 @@ export class Session {
       // First, so that no change during the loading is missed.
       await watchSources(watcher, work);
       const session = new Session(work, await Walker.start(work, signal), watcher);
+      await watcher.add(session.#walker.files);
       session.#search();
       watcher.onChange = (file) => session.#noteChange(file);
       if (watcher.changed !== null) session.#noteChange(watcher.changed);
@@ -108,6 +109,7 @@ export class Session {
       const before = this.#walker;
       this.#walker = await Walker.start(this.#work, signal);
       await before.stop();
+      await this.#watcher.add(this.#walker.files);
       const { title, about } = this.#walker;
       this.#update({ title, about, changed, fault: "", version: this.#status.version + 1, search: NOT_SEARCHED });
       this.#search();

@@ -1,7 +1,8 @@
 import type { Plugin } from "esbuild";
 import { esbuild } from "../esbuild.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
-import { FINDING, MISSING_PACKAGES } from "../mutants/compile.ts";
+import { AS_IN_NODE } from "../catalog/resolving.ts";
+import { FINDING } from "../mutants/compile.ts";
 
 export interface Sources {
   /** The files that could be found, with those of installed packages. In a clone these include the protocols and the checker. */
@@ -25,7 +26,7 @@ export async function sourcesOf({ specFile, manifestFile }: SpecFiles): Promise<
       bundle: true,
       format: "esm",
       loader: { ".node": "empty" },
-      plugins: [noting, MISSING_PACKAGES],
+      plugins: [noting, AS_IN_NODE],
     });
     return { files, isComplete: true };
   } catch {

@@ -3,6 +3,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "@quorate/core/words";
 import { returnsWithin } from "../call-timeout.ts";
+import { filesLoadedFor } from "../catalog/spec-scope.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { open, SubjectError } from "../run.ts";
 import { buildSpec } from "../run-spec.ts";
@@ -19,7 +20,7 @@ export interface WalkRequest extends PlaceRequest {
 }
 
 export type WalkMessage =
-  | { readonly type: "ready"; readonly title: string; readonly about: string }
+  | { readonly type: "ready"; readonly title: string; readonly about: string; readonly files?: readonly string[] }
   | { readonly type: "place"; readonly id: number; readonly place: Place }
   /** The state can't be computed. */
   | { readonly type: "fault"; readonly id: number; readonly text: string }
@@ -40,7 +41,8 @@ function inTime<T>(compute: () => T): T {
 }
 
 try {
-  const { title, spec, parameters } = await load(workerData as Work);
+  const work = workerData as Work;
+  const { title, spec, parameters } = await load(work);
   const subject = buildSpec(title, spec, parameters);
   const walk = inTime(() => new Walk(open(subject, undefined), subject.kind === "cluster"));
   if (walk.fault !== "") {
@@ -53,7 +55,7 @@ try {
       post({ type: "fault", id, text: errorText(error) });
     }
   });
-  post({ type: "ready", title, about: spec.about });
+  post({ type: "ready", title, about: spec.about, files: filesLoadedFor(work.files.specFile) });
 } catch (error) {
   post(failureOf(error instanceof SubjectError ? new UserError(EXIT.load, error.message) : error));
 }

@@ -15,17 +15,24 @@ interface Waiting {
 export class Walker {
   readonly title: string;
   readonly about: string;
+  /** The project's files that it has loaded. Some can't be known before, since their names are computed. */
+  readonly files: readonly string[];
   readonly #thread: Worker;
   readonly #waiting: Map<number, Waiting>;
   #last = 0;
   /** Why the thread has ended; null while it runs. */
   #end: Error | null = null;
 
-  private constructor(thread: Worker, waiting: Map<number, Waiting>, title: string, about: string) {
+  private constructor(
+    thread: Worker,
+    waiting: Map<number, Waiting>,
+    { title, about, files = [] }: Extract<WalkMessage, { type: "ready" }>,
+  ) {
     this.#thread = thread;
     this.#waiting = waiting;
     this.title = title;
     this.about = about;
+    this.files = files;
     thread.on("error", (error) => (this.#end ??= error));
     thread.on("exit", () => (this.#end ??= new Error("The thread that computes states has ended.")));
   }
@@ -56,7 +63,7 @@ export class Walker {
         switch (message.type) {
           case "ready":
             signal?.removeEventListener("abort", giveUp);
-            resolve(new Walker(thread, waiting, message.title, message.about));
+            resolve(new Walker(thread, waiting, message));
             break;
           case "place":
             waiting.get(message.id)?.resolve(message.place);

@@ -172,7 +172,9 @@ export async function doJob(
   }
   const { mutant } = job;
   const { parameters } = setting(original, null, jobTitle(job), mutant.parameters);
-  const whole = await loadMutantSpec(job.files, mutant, linker, edited);
+  // A user's spec may change what it imports while it is loaded.
+  const own = (await isShipped(job.files.specFile)) ? linker : linker?.fresh();
+  const whole = await loadMutantSpec(job.files, mutant, own, edited);
   const spec = withOnly(whole, mutant.property);
   const found = await runSpec(jobTitle(job), spec, parameters, usual, { onProgress, engines });
   const result = resultOfOnly(found, mutant.property);

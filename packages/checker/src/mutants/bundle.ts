@@ -1,7 +1,9 @@
 /** The slow way to compile a mutant. It also works with an `await` outside of functions, and with an edit that adds an import. */
 
+import { resolve } from "node:path";
+import { AS_IN_NODE } from "../catalog/resolving.ts";
 import { esbuild } from "../esbuild.ts";
-import { FINDING, MISSING_PACKAGES } from "./compile.ts";
+import { FINDING } from "./compile.ts";
 import type { Edit } from "./edit.ts";
 import { PLACE, PLACE_NAMES, placeOf, withPrefix } from "./place.ts";
 
@@ -14,12 +16,14 @@ export async function bundleEdited(specFile: string, edit: Edit): Promise<string
     entryPoints: [specFile],
     bundle: true,
     format: "esm",
+    // Node also runs a module whose package says that it has no side effects.
+    ignoreAnnotations: true,
     define: { ...PLACE_NAMES, "require.resolve": "__quorateRequire.resolve" },
     // Modules in the older format need `require` for whatever is not in the bundle.
     banner: {
-      js: `import { createRequire as __quorateRequireAt } from "node:module"; const require = ${requireAt(specFile)};`,
+      js: `import { createRequire as __quorateRequireAt } from "node:module"; const require = ${requireAt(resolve(specFile))};`,
     },
-    plugins: [edit.plugin(withPlace), MISSING_PACKAGES],
+    plugins: [edit.plugin(withPlace), AS_IN_NODE],
   });
   return outputFiles[0]?.text ?? "";
 }
@@ -29,7 +33,7 @@ function withPlace(source: string, path: string): string {
   return withPrefix(`var ${PLACE} = ${JSON.stringify(placeOf(path))}, __quorateRequire = ${requireAt(path)};`, source);
 }
 
-/** Code for the `require` of a file. esbuild drops it where it is not used. */
+/** Code for the `require` of a file. */
 function requireAt(path: string): string {
-  return `/* @__PURE__ */ __quorateRequireAt(${JSON.stringify(path)})`;
+  return `__quorateRequireAt(${JSON.stringify(path)})`;
 }

@@ -5,6 +5,7 @@ import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BuildOptions, Plugin } from "esbuild";
+import { AS_IN_NODE, usersConditions } from "../catalog/resolving.ts";
 import { esbuild } from "../esbuild.ts";
 import { PLACE_NAMES } from "./place.ts";
 
@@ -36,7 +37,7 @@ export const FINDING: Finding = {
   // A spec without packages of its own uses the checker's, as in bin/hooks.mjs.
   nodePaths: createRequire(import.meta.url).resolve.paths("@quorate/core") ?? [],
   // Installed packages are compiled, but also contain their sources.
-  conditions: ["@quorate/source"],
+  conditions: ["@quorate/source", ...usersConditions()],
 };
 
 /** Errors name the places in the sources. */
@@ -54,19 +55,6 @@ const ONE_BY_ONE = {
   // Nothing is written there.
   outdir: "/",
 } satisfies BuildOptions;
-
-/** A package that is only loaded when it is needed may be missing: the spec runs without it too. */
-export const MISSING_PACKAGES: Plugin = {
-  name: "missing-packages",
-  setup: (bundler) => {
-    bundler.onResolve({ filter: /^[^./]/ }, async ({ path, kind, pluginData, ...place }) => {
-      // This function is called for the questions of plugins too.
-      if ((kind !== "dynamic-import" && kind !== "require-call") || pluginData !== undefined) return undefined;
-      const found = await bundler.resolve(path, { ...place, kind, pluginData: MISSING_PACKAGES });
-      return found.errors.length === 0 ? undefined : { path, external: true };
-    });
-  },
-};
 
 /**
  * Leaves out the running checker, which need not be compiled for specs: it is loaded already. A project may have another version of
@@ -103,7 +91,7 @@ export async function compileModules(specFiles: readonly string[]): Promise<Comp
       outdir: "/",
       metafile: true,
       loader: { ".node": "empty" },
-      plugins: [WITHOUT_CHECKER, MISSING_PACKAGES],
+      plugins: [WITHOUT_CHECKER, AS_IN_NODE],
     });
     // Node loads native addons itself.
     const modules = Object.entries(metafile.inputs).filter(([path]) => !path.endsWith(".node"));

@@ -58,7 +58,7 @@ function withUnixLines(text: string): string {
 /** The real path of the file that a mutant edits, as esbuild has it. It is beside the list of mutants, or in a package. */
 function fileOf(mutantsFile: string, file: string): string {
   const beside = resolve(dirname(mutantsFile), file);
-  const packageFolders = createRequire(mutantsFile).resolve.paths(file) ?? [];
+  const packageFolders = createRequire(resolve(mutantsFile)).resolve.paths(file) ?? [];
   const found = [beside, ...packageFolders.map((folder) => join(folder, file))].find((path) => existsSync(path));
   return found === undefined ? beside : realpathSync(found);
 }

@@ -80,6 +80,11 @@ export class Linker {
     return { default: exported.__esModule === true ? exported.default : exported };
   }
 
+  /** A linker that shares no evaluated modules with this one. */
+  fresh(): Linker {
+    return new Linker(this.#modules);
+  }
+
   /** A module, and all that import it or one of these. */
   #reachedFrom(edited: string): ReadonlySet<string> {
     const reached = new Set([edited]);

@@ -3,6 +3,7 @@
 import { Console } from "node:console";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
+import { firstEnvironment } from "../catalog/spec-scope.ts";
 import { UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import type { RunResult } from "../run-result.ts";
@@ -31,6 +32,7 @@ export function startThread(module: URL, data: object = {}): Worker {
   // Has no effect on threads that run already.
   setFlagsFromString(`--min-semi-space-size=${YOUNG_MB}`);
   return new Worker(new URL("../../bin/thread.mjs", import.meta.url), {
+    env: firstEnvironment(),
     workerData: { ...data, module: module.href, logsToStderr },
   });
 }

@@ -1,0 +1,168 @@
+/** All commands have to check the same code, however a user's project is laid out. */
+
+import { symlinkSync } from "node:fs";
+import { availableParallelism } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { EXIT } from "../exit.ts";
+import { Workplace } from "../testing/workplace.ts";
+
+type Files = { readonly [name: string]: string };
+
+/** The command, for the specs in the folder `own` of a project with these files. */
+function project(files: Files, environment: NodeJS.ProcessEnv = {}) {
+  const at = new Workplace();
+  onTestFinished(() => at.remove());
+  for (const [name, text] of Object.entries(files)) at.write(name, text);
+  return { at, check: (words = "") => at.checkIn(".", `${words} --specs own`.trim().split(" "), environment) };
+}
+
+/** It counts to 9, and is violated if it passes `bad`. */
+const specWith = (head: string, bad = "bad"): string => `import { model, spec, value } from "@quorate/checker";
+${head}
+export default spec({ about: "Counts.", build: () => model({ n: value(0) }, {
+  actions: (action) => ({ up: action(({ n }) => (n < 9 ? { n: n + 1 } : undefined)) }),
+  deadlock: "allowed",
+  always: { safe: ({ n }) => n !== ${bad} },
+}) });`;
+
+const mutantsOf = (file: string, replacements = ["2"]): string =>
+  `export default ${JSON.stringify(replacements.map((replace) => ({ id: replace, about: "Low.", source: "made up", file, find: "99", replace, parameters: {}, property: "safe" })))};`;
+
+const GOOD = "export const bad = 99;";
+const PATHS = `{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }`;
+
+/** The first file is the one that counts. */
+const IMPORTS: readonly {
+  readonly way: string;
+  readonly head: string;
+  readonly files: Files;
+  readonly isComputed?: true;
+}[] = [
+  { way: "beside its compiled file", head: `import { bad } from "../../p.js";`, files: { "p.ts": GOOD, "p.js": GOOD } },
+  {
+    way: "by the paths of the current folder",
+    head: `import { bad } from "@/p";`,
+    files: { "src/p.ts": GOOD, "tsconfig.json": PATHS, "own/tsconfig.json": "{}" },
+  },
+  {
+    way: "by the paths of its own package",
+    head: `import { bad } from "@/p";`,
+    files: { "own/src/p.ts": GOOD, "src/p.ts": GOOD, "tsconfig.json": PATHS, "own/tsconfig.json": PATHS },
+  },
+  {
+    way: "by a condition",
+    head: `import { bad } from "#p";`,
+    files: {
+      "p.ts": GOOD,
+      "q.ts": GOOD,
+      "package.json": `{ "imports": { "#p": { "mine": "./p.ts", "default": "./q.ts" } } }`,
+    },
+  },
+  {
+    way: "for an effect that its package denies",
+    head: `import { c } from "../../c.ts"; import "../../p.ts"; const { bad } = c;`,
+    files: {
+      "p.ts": `import { c } from "./c.ts"; c.bad = 99;`,
+      "c.ts": "export const c = {};",
+      "package.json": `{ "sideEffects": false }`,
+    },
+  },
+  {
+    way: "by a computed name",
+    head: `const { bad } = await import(new URL("../../p.ts", import.meta.url).href);`,
+    files: { "p.ts": GOOD },
+    isComputed: true,
+  },
+  {
+    way: "by createRequire",
+    head: `import { createRequire } from "node:module"; const { bad } = createRequire(import.meta.url)("../../p.cjs");`,
+    files: { "p.cjs": "exports.bad = 99;" },
+    isComputed: true,
+  },
+];
+
+test.for(IMPORTS)("a change counts in a module that is imported $way", async ({ head, files, isComputed = false }) => {
+  const [file = ""] = Object.keys(files);
+  const all = { ...files, "own/a/spec.ts": specWith(head), "own/a/mutants.ts": mutantsOf(`../../${file}`) };
+  const { at, check } = project(all, { NODE_OPTIONS: "--conditions=mine" });
+  expect((await check("mutants")).stdout).toContain(isComputed ? "never loads" : "1 of 1 mutants caught");
+  expect(await check("run a --checkpoint saved --max-depth 5")).toMatchObject({ code: EXIT.incomplete });
+  at.write(file, `// A comment.\n${at.read(file)}`);
+  expect(await check("run a --checkpoint saved --max-depth 6")).toMatchObject({ code: EXIT.incomplete });
+
+  at.write(file, at.read(file).replace("99", "2"));
+
+  expect(await check("run a")).toMatchObject({ code: EXIT.safety });
+  expect(await check("run a --checkpoint saved")).toMatchObject({
+    code: EXIT.load,
+    stderr: expect.stringContaining("sources"),
+  });
+});
+
+test.for([
+  ["a module", `import { c } from "../../c.ts";`],
+  ["a module in the older format", `import c from "../../c.cjs";`],
+  ["JSON", `import c from "../../c.json" with { type: "json" };`],
+  ["the environment", `const c = process.env;`],
+] as const)("specs do not see what others have changed in %s", async ([, head]) => {
+  const bad = "Number(c.bad ?? 2)";
+  // Each thread of the gate begins with one of these.
+  const changing = Array.from({ length: availableParallelism() }, (_, n) => [
+    `own/a${n}/spec.ts`,
+    specWith(`${head} c.bad = 99;`, bad),
+  ]);
+  const shared = { "c.ts": "export const c = {};", "c.cjs": "", "c.json": "{}" };
+  const { check } = project({ ...shared, ...Object.fromEntries(changing), "own/b/spec.ts": specWith(head, bad) });
+  const verdictsOf = async (names: string) =>
+    (await check(`run ${names} --json`)).stdout
+      .trim()
+      .split("\n")
+      .map((line) => JSON.parse(line).verdict);
+
+  expect(await verdictsOf("a0 b")).toEqual(["holds", "violated"]);
+  expect(await verdictsOf("b a0")).toEqual(["violated", "holds"]);
+  expect(await check()).toMatchObject({ code: EXIT.safety });
+});
+
+test("mutants do not see what earlier ones have changed in a module", async () => {
+  const { check } = project({
+    "c.ts": "export const c = {};",
+    "own/a/spec.ts": specWith(`import { c } from "../../c.ts"; const bad = (c.bad ??= 99);`),
+    "own/a/mutants.ts": mutantsOf("spec.ts", [
+      ...Array.from({ length: availableParallelism() }, (_, n) => `2 + 0 * ${n}`),
+      "98",
+    ]),
+  });
+  expect((await check("mutants")).stdout).toMatch(/mutant 98 of a +survived/);
+});
+
+test("the gate warns of a spec under another name, unless one imports it", async () => {
+  const spec = specWith("", "99");
+  const { check } = project({
+    "own/a/spec.ts": `export { default } from "../base.ts";`,
+    "own/base.ts": spec,
+    "own/lock.spec.ts": spec,
+  });
+  const { stderr, code } = await check();
+  expect([code, stderr.match(/does not run \S+/g)]).toEqual([EXIT.ok, ["does not run own/lock.spec.ts."]]);
+});
+
+test("a spec's timer does not keep the command from ending", async () => {
+  const { check } = project({ "own/a/spec.ts": specWith("setInterval(() => {}, 100);", "2") });
+  expect(await check("run a")).toMatchObject({ code: EXIT.safety });
+});
+
+test("a spec may be compiled to the older format, and its path may have a colon", async () => {
+  const source = `exports.__esModule = true; exports.default = { kind: "spec", about: "", parameters: {}, build() { throw new Error("built"); } };`;
+  const { stdout, stderr } = await project({ "a:b/spec.cjs": source }).check("run ./a:b/spec.cjs");
+  expect(stdout + stderr).toContain("built");
+});
+
+test("a trace keeps the letters of its spec's name, and its test finds the spec from a linked folder", async () => {
+  const { at, check } = project({ "own/замок/spec.ts": specWith("", "2"), "deep/tests/empty": "" });
+  symlinkSync("deep/tests", join(at.folder, "linked"));
+  await check("run замок");
+  await check("replay traces/замок-custom-safe.itf.json --emit-test linked/a.test.ts");
+  expect(at.read("linked/a.test.ts")).toContain(`"../../own/замок/spec.ts"`);
+});
