@@ -1,10 +1,20 @@
-/** Explains failed imports of a spec by the `paths` in the user's `tsconfig.json`, which redirect imports. */
+/** What the user's `tsconfig.json` means for imports. */
 
 import { readFileSync } from "node:fs";
-import { relative } from "node:path";
+import { dirname, relative, resolve } from "node:path";
 import { errorText } from "@quorate/core/words";
 import { createPathsMatcher, getTsconfig } from "get-tsconfig";
 import { esbuild } from "../esbuild.ts";
+
+/** Whether the compiler's options for a file forbid imports that end in `.ts`. False if they are not known. */
+export function rejectsTsImports(file: string): boolean {
+  try {
+    const options = getTsconfig(dirname(resolve(file)))?.config.compilerOptions;
+    return options !== undefined && !options.allowImportingTsExtensions && !options.rewriteRelativeImportExtensions;
+  } catch {
+    return false;
+  }
+}
 
 /** Adds to the reason of a failed import what this folder's `tsconfig.json` has to do with it, if anything. */
 export async function withTsconfig(reason: string): Promise<string> {

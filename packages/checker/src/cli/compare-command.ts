@@ -7,6 +7,7 @@ import { SCENARIOS } from "../comparison/scenarios.ts";
 import { introduction, scenarioText } from "../comparison/text.ts";
 import { didYouMean } from "@quorate/core/words";
 import { openConsole } from "../report/console.ts";
+import { printJson } from "../report/stdout.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 
@@ -30,7 +31,7 @@ export async function compareCommand(words: readonly string[], options: CompareO
   if (options.json === true) {
     for (const { scenario, outcomes } of results) {
       const { name, about } = scenario;
-      process.stdout.write(`${JSON.stringify({ scenario: name, about, protocols: outcomes })}\n`);
+      printJson(JSON.stringify({ scenario: name, about, protocols: outcomes }));
     }
     return EXIT.ok;
   }

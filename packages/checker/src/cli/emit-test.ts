@@ -2,6 +2,7 @@
 
 import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { rejectsTsImports } from "../catalog/tsconfig.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { quoted } from "../report/command-line.ts";
@@ -27,7 +28,7 @@ export function emitTest(
   if (existsSync(test)) {
     throw new UserError(EXIT.usage, `${test} exists already. Name another file: --emit-test my.test.ts`);
   }
-  const path = relative(realPathOf(dirname(resolve(test))), realPathOf(specFile))
+  const path = relative(realPathOf(dirname(resolve(test))), importedAs(realPathOf(specFile), test))
     .split(sep)
     .join("/");
   const fault = write(test, [testText(origin, trace, path.startsWith("../") ? path : `./${path}`)]);
@@ -38,6 +39,12 @@ export function emitTest(
     : "By default, vitest only runs files with names such as my.test.ts.";
   console.report(`Written: ${test}. ${how}`);
   return EXIT.ok;
+}
+
+/** Most projects' `tsc` rejects an import that ends in `.ts`. But vitest would take a compiled file if there is one. */
+function importedAs(specFile: string, test: string): string {
+  const compiled = specFile.replace(/(\.[cm]?)ts$/, "$1js");
+  return /\.[cm]?ts$/.test(test) && rejectsTsImports(test) && !existsSync(compiled) ? compiled : specFile;
 }
 
 /** Imports begin at a file's real place. The last parts of the path need not exist yet. */

@@ -7,6 +7,7 @@ import type { Manifest } from "../manifest.ts";
 import type { Parameters } from "../spec.ts";
 import { count, openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
+import { printJson } from "../report/stdout.ts";
 import { EXIT } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 
@@ -24,7 +25,7 @@ export async function listCommand(
     const models = manifest?.models ?? {};
     if (options.json === true) {
       const { name: spec } = files;
-      process.stdout.write(`${JSON.stringify({ spec, about, source: manifest?.source, parameters, models })}\n`);
+      printJson(JSON.stringify({ spec, about, source: manifest?.source, parameters, models }));
       continue;
     }
     console.report(`${console.colors.bold(files.name)}  ${about}`);

@@ -29,6 +29,7 @@ import type { SimulateOptions } from "./simulate-command.ts";
 import { commandLine } from "../report/command-line.ts";
 import { blameUncaught } from "../uncaught.ts";
 import { version } from "../version.ts";
+import { flushed } from "../report/stdout.ts";
 import { logToStderr } from "../workers/thread.ts";
 import { recordingCommand } from "./recording-command.ts";
 import type { RecordingOptions } from "./recording-command.ts";
@@ -286,13 +287,8 @@ await program.parseAsync().catch((error: unknown) => {
   finish(exitCodeOf(error));
 });
 process.off("beforeExit", endWaiting).off("exit", rejectEarlySuccess);
-setTimeout(() => void exitAfterOutput(), LINGER_MS).unref();
-
-/** A timer or a socket of a spec would keep the process alive for ever. */
-async function exitAfterOutput(): Promise<void> {
-  for (const stream of [process.stdout, process.stderr]) await new Promise((written) => stream.write("", written));
-  process.exit();
-}
+// A timer or a socket of a spec would keep the process alive for ever.
+setTimeout(() => void flushed().then(() => process.exit()), LINGER_MS).unref();
 
 /** Node 22 and later would exit with 13 and a warning about the command's own code. */
 function endWaiting(): void {

@@ -89,7 +89,7 @@ test.for([["run", "raft/election"], ["compare"]])(
 
 test.for(["1", "2"])("what a spec prints does not get into the JSON, with %s workers", async (workers) => {
   const file = `printing-${workers}.ts`;
-  workplace.write(file, `console.log("loaded");\n${imported}`);
+  workplace.write(file, `console.log("loaded"); process.stdout.write("raw");\n${imported}`);
   const { stdout, stderr } = await workplace.check("run", file, "--json", "--workers", workers);
   expect([JSON.parse(stdout).verdict, stderr]).toEqual(["holds", expect.stringContaining("loaded\n")]);
 });

@@ -8,6 +8,7 @@ import { RecordingError } from "../recording/deviation.ts";
 import { nodeFiles } from "../recording/files.ts";
 import { count, openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
+import { printJson } from "../report/stdout.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { diagramOf } from "../diagram/from-trace.ts";
@@ -40,7 +41,7 @@ export async function recordingCommand(words: readonly string[], options: Record
     report(console, protocol, result);
     const pictures = recent === undefined ? {} : await saveRecent(console, protocol, recent, result, options);
     for (const line of pictureLines(pictures)) console.report(`  ${line}`);
-    if (options.json === true) process.stdout.write(`${recordingJson(protocol, result, pictures)}\n`);
+    if (options.json === true) printJson(recordingJson(protocol, result, pictures));
     return exitCodeOf(result);
   } catch (error) {
     console.clearProgress();

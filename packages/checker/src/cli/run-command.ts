@@ -31,6 +31,7 @@ import { needsOnePlace, rejectCombinations } from "./combinations.ts";
 import { findAllViolations } from "../all-violations.ts";
 import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
+import { printJson } from "../report/stdout.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
 import { freeMemory } from "../free-memory.ts";
 import type { ExitCode } from "../exit.ts";
@@ -124,7 +125,7 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   for (const table of joinTables(tables)) {
     console.report("");
     reportMatrix(console, table);
-    if (options.json === true) process.stdout.write(`${matrixJson(table)}\n`);
+    if (options.json === true) printJson(matrixJson(table));
   }
   await run.close();
   return gravest(codes);
@@ -231,7 +232,7 @@ async function runOne(
   for (const fault of result.fileFaults ?? []) console.note(`quorate-check: warning: ${fault}`);
   for (const line of continuationLines(result, places)) console.report(line);
   if (options.json === true) {
-    process.stdout.write(`${resultJson(name, model, parameters, result, outcome, traces, pictures)}\n`);
+    printJson(resultJson(name, model, parameters, result, outcome, traces, pictures));
   }
   const { exitCode } = outcome;
   const verdict = {

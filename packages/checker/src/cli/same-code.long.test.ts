@@ -166,3 +166,16 @@ test("a trace keeps the letters of its spec's name, and its test finds the spec 
   await check("replay traces/замок-custom-safe.itf.json --emit-test linked/a.test.ts");
   expect(at.read("linked/a.test.ts")).toContain(`"../../own/замок/spec.ts"`);
 });
+
+test.for([
+  [{ module: "nodenext" }, "./spec.js"],
+  [{ allowImportingTsExtensions: true }, "./spec.ts"],
+] as const)("with the options %j, an emitted test imports %s", async ([compilerOptions, path]) => {
+  const { at, check } = project({
+    "own/a/spec.ts": specWith("", "2"),
+    "tsconfig.json": JSON.stringify({ compilerOptions }),
+  });
+  await check("run a --trace a.json");
+  await check("replay a.json --emit-test");
+  expect(at.read("own/a/spec.safe.test.ts")).toContain(`"${path}"`);
+});

@@ -10,6 +10,7 @@ import { SubjectError } from "../run.ts";
 import { simulate } from "../simulation/simulate.ts";
 import type { SimulationResult } from "../simulation/simulate.ts";
 import { count, openConsole } from "../report/console.ts";
+import { printJson } from "../report/stdout.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { interruption } from "./interruption.ts";
@@ -90,8 +91,7 @@ export async function simulateCommand(words: readonly string[], given: SimulateO
   });
   reportSaved(console, traces, pictures, options.specs);
   reportSimulation(console, result, commandLine(["simulate", ...names, ...repeated(options)], options.specs));
-  if (options.json === true)
-    process.stdout.write(`${simulationJson(name, model, parameters, result, traces, pictures)}\n`);
+  if (options.json === true) printJson(simulationJson(name, model, parameters, result, traces, pictures));
   return exitCodeOf(result, expect?.property);
 }
 

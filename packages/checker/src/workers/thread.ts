@@ -1,11 +1,11 @@
 /** Starts the command's threads, and passes their errors on to the user. */
 
-import { Console } from "node:console";
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { firstEnvironment } from "../catalog/spec-scope.ts";
 import { UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import { reserveForJson } from "../report/stdout.ts";
 import type { RunResult } from "../run-result.ts";
 
 /** An error in the form in which a thread sends it. */
@@ -19,12 +19,9 @@ export type Failure =
  */
 const YOUNG_MB = 16;
 
-let logsToStderr = false;
-
-/** Sends what a spec prints with `console` to standard error, also in later threads, since a program reads standard output. */
+/** Sends what a spec prints to standard error, also in threads, since a program reads standard output. */
 export function logToStderr(): void {
-  logsToStderr = true;
-  globalThis.console = new Console(process.stderr);
+  reserveForJson();
 }
 
 /** Starts a thread with a module of this command, which reads `data` from its `workerData`. */
@@ -33,7 +30,7 @@ export function startThread(module: URL, data: object = {}): Worker {
   setFlagsFromString(`--min-semi-space-size=${YOUNG_MB}`);
   return new Worker(new URL("../../bin/thread.mjs", import.meta.url), {
     env: firstEnvironment(),
-    workerData: { ...data, module: module.href, logsToStderr },
+    workerData: { ...data, module: module.href },
   });
 }
 
