@@ -2,10 +2,10 @@
 
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { lock } from "./lock.ts";
 
 let directory: string;
@@ -46,3 +46,21 @@ test.runIf(process.platform === "linux")(
     await (await lock(directory)).release();
   },
 );
+
+test.runIf(process.platform === "linux")(
+  "the file is locked also if the command for it is not on the path",
+  async () => {
+    vi.stubEnv("PATH", directory);
+    const held = await lock(directory).finally(() => vi.unstubAllEnvs());
+    expect(isFree()).toBe(false);
+    await held.release();
+  },
+);
+
+test.runIf(process.platform === "linux")("the lock has a name that is the same in all versions of Node", async () => {
+  const { dev, ino } = statSync(directory, { bigint: true });
+  const name = `@quorate-storage-${dev}-${ino}`;
+  const held = await lock(directory);
+  expect(readFileSync("/proc/net/unix", "utf8")).toContain(`${name.padEnd(108, "@")}\n`);
+  await held.release();
+});

@@ -65,8 +65,10 @@ function lockByCommand(directory: string): number | null {
   } catch (error) {
     throw systemError(directory, "taking its lock", error);
   }
+  // A service may have a path with nothing but Node in it.
+  const env = { ...process.env, PATH: [process.env["PATH"], "/usr/bin", "/bin"].filter(Boolean).join(":") };
   // The file has the number 3 there. If the lock is taken, the command prints nothing; all other errors have a message.
-  const { status, stderr } = spawnSync("flock", ["-x", "-n", "3"], { stdio: ["ignore", "ignore", "pipe", file] });
+  const { status, stderr } = spawnSync("flock", ["-x", "-n", "3"], { env, stdio: ["ignore", "ignore", "pipe", file] });
   if (status === 0) return file;
   closeSync(file);
   if (status === 1 && stderr.length === 0) throw inUse(directory);

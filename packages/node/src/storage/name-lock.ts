@@ -14,6 +14,9 @@ import { join } from "node:path";
 import { systemError } from "./error.ts";
 import type { Lock } from "./lock.ts";
 
+/** The longest name of a socket on Linux. */
+const NAME_BYTES = 108;
+
 /**
  * Null if another process has the lock.
  *
@@ -21,6 +24,18 @@ import type { Lock } from "./lock.ts";
  */
 export async function lockName(directory: string): Promise<Lock | null> {
   const name = nameOf(directory);
+  const first = await hold(directory, name);
+  if (first === null || process.platform !== "linux") return first;
+  // Node 20 fills a name with zeros, and later versions don't. So only the filled name is the same for all, and in Node 20 it is
+  // also the short one. Earlier releases know only the short one.
+  await first.release();
+  const filled = await hold(directory, name.padEnd(NAME_BYTES, "\0"));
+  if (filled === null) return null;
+  const short = await hold(directory, name).catch(() => null);
+  return { release: async () => void (await Promise.all([short?.release(), filled.release()])) };
+}
+
+async function hold(directory: string, name: string): Promise<Lock | null> {
   const server = (await listen(directory, name)) ?? (await listenAgain(directory, name));
   if (server === null) return null;
   server.unref();
