@@ -33,3 +33,13 @@ test("if others could read a directory, opening it removes their access to old a
   await (await open(directory)).close();
   expect(readableByOthers(directory)).toEqual([]);
 });
+
+test("a folder that all users share, and an operator's files, stay as they are", async () => {
+  const script = join(folder, "run.sh");
+  writeFileSync(script, "");
+  chmodSync(script, 0o755);
+  chmodSync(folder, 0o1777);
+  await (await open(folder)).close();
+  expect([folder, script].map((path) => statSync(path).mode & 0o7777)).toEqual([0o1777, 0o755]);
+  expect(readableByOthers(folder)).toEqual([]);
+});

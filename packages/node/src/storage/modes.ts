@@ -4,12 +4,17 @@ import { chmodSync, closeSync, openSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 const OTHERS = 0o077;
+/** Marks a folder that all users share, such as the one for temporary files. */
+const STICKY = 0o1000;
+/** The files of a member. An operator may keep others beside them. */
+const OWN = /^((data|lock)\.mdb|journal-\d|(member|admission|heard)\.json)/;
 
 /**
- * Removes the rights of other users from `directory` and its files. Creates missing `files`, since LMDB would create them
+ * Removes the rights of other users from `directory` and the member's files. Creates missing `files`, since LMDB would create them
  * readable by others.
  *
- * Files of other users stay as they are: the volumes of some container clusters are like that. See `readableByOthers`.
+ * Files of other users stay as they are: the volumes of some container clusters are like that. So does a shared folder.
+ * See `readableByOthers`.
  */
 export function keepPrivate(directory: string, files: readonly string[]): void {
   for (const file of files) closeSync(openSync(join(directory, file), "a", 0o600));
@@ -32,6 +37,9 @@ export function readableByOthers(directory: string): readonly string[] {
 }
 
 function pathsOf(directory: string): readonly string[] {
-  const files = readdirSync(directory, { withFileTypes: true }).filter((entry) => entry.isFile());
-  return [directory, ...files.map(({ name }) => join(directory, name))];
+  const files = readdirSync(directory, { withFileTypes: true }).filter(
+    (entry) => entry.isFile() && OWN.test(entry.name),
+  );
+  const isShared = (statSync(directory).mode & STICKY) !== 0;
+  return [...(isShared ? [] : [directory]), ...files.map(({ name }) => join(directory, name))];
 }

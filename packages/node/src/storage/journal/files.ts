@@ -53,7 +53,13 @@ export function flushAll(directory: string): void {
   for (const path of [dataFile(directory), journalFile(directory, 0), journalFile(directory, 1)]) flushPath(path);
   // Windows can't flush directories, and needn't.
   if (process.platform === "win32") return;
-  for (const path of [directory, dirname(directory)]) flushPath(path);
+  flushPath(directory);
+  try {
+    flushPath(dirname(directory));
+  } catch (error) {
+    // A user may only be allowed to pass through it. Another one has then made the directory.
+    if (!(error instanceof Error && "code" in error && error.code === "EACCES")) throw error;
+  }
 }
 
 function flushPath(path: string): void {
