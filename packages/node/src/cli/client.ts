@@ -8,7 +8,7 @@ import type { ChannelCredentials, MethodDefinition, ServiceError } from "@grpc/g
 import { errorText } from "@quorate/core/words";
 import type { z } from "zod";
 import { loadDefinition } from "../api/definition.ts";
-import { addressOf } from "../config/urls.ts";
+import { addressOf, isLoopback } from "../config/urls.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { TIMER_MS_MAX } from "../shell/clock.ts";
 import { nextCommand } from "./next-command.ts";
@@ -104,6 +104,8 @@ export class MemberClient {
     this.#client = new Client(this.endpoint, channelCredentials(this.#credentials, connection, host), {
       "grpc.max_receive_message_length": -1,
       "grpc.enable_retries": 0,
+      // As for etcdctl, `http_proxy` does not count for this machine.
+      ...(isLoopback(host) ? { "grpc.enable_http_proxy": 0 } : {}),
       ...(this.#credentials !== null && isIP(host) !== 0 ? { "grpc.ssl_target_name_override": NO_NAME } : {}),
     });
   }

@@ -10,12 +10,13 @@ import { withSnapshot } from "./snapshot-content.ts";
 
 /** @throws SnapshotFileError, ConfigError, BootstrapError, IdentityError or StorageError (by rejection) */
 export async function snapshotRestoreCommand(file: string, words: ServeWords): Promise<ExitCode> {
-  const { options } = loadOptions({
+  const { options, warnings } = loadOptions({
     purpose: "restore",
     ...words,
     environment: process.env,
     protocols: protocolNames,
   });
+  for (const warning of warnings) process.stderr.write(`quorate: warning: ${warning}\n`);
   const { revision, memberId, clusterId } = await withSnapshot(file, async ({ header, store }) => ({
     revision: header.revision,
     ...(await restoreMember(store, options)),

@@ -1,6 +1,6 @@
 /** `snapshot save` with a member that stops sending, and with a reader that is slow or gives up. */
 
-import { mkdirSync, readdirSync } from "node:fs";
+import { mkdirSync, readdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { Server, ServerCredentials } from "@grpc/grpc-js";
 import type { ServerWritableStream } from "@grpc/grpc-js";
@@ -66,6 +66,19 @@ test("a member that stops sending ends the command, and leaves no file", () =>
     });
     expect(readdirSync(directory)).toEqual([]);
   }));
+
+test("a link that leads nowhere is not replaced", () =>
+  inFolder(async (path) => {
+    symlinkSync("unmounted/backup", path);
+    await expect(snapshotSaveCommand((await stalling(200)).connection, path)).rejects.toThrow("is not overwritten");
+  }));
+
+test("no proxy is asked for a member on this machine", async () => {
+  const [member, noProxy] = [await stalling(60_000), await stalling(60_000)];
+  vi.stubEnv("grpc_proxy", `http://${noProxy.connection.endpoints.join()}`).stubEnv("no_grpc_proxy", "none");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await expect(clientOf(member.connection).connect()).resolves.toBeUndefined();
+});
 
 test("a reader that gives up cancels the call, which would keep the process running", async () => {
   const { connection, call } = await stalling(60_000);

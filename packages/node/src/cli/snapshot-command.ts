@@ -1,7 +1,7 @@
 /** `quorate snapshot ...` */
 
 import { randomUUID } from "node:crypto";
-import { existsSync, rmSync } from "node:fs";
+import { lstatSync, rmSync } from "node:fs";
 import { link, open, rename, rm } from "node:fs/promises";
 import { constants } from "node:os";
 import { keyCountOf } from "../store/index.ts";
@@ -44,7 +44,17 @@ export async function snapshotSaveCommand(connection: Connection, file: string):
 }
 
 function demandNew(file: string): void {
-  if (existsSync(file)) throw new UserError(EXIT.refused, `${file} exists and is not overwritten.`);
+  if (isTaken(file)) throw new UserError(EXIT.refused, `${file} exists and is not overwritten.`);
+}
+
+/** Also by a link that leads nowhere, such as one to a disk that is not mounted. */
+function isTaken(file: string): boolean {
+  try {
+    lstatSync(file);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Never replaces another file, except on file systems without links if both appear at the same time. */

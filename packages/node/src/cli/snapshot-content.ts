@@ -16,7 +16,12 @@ export async function withSnapshot<T>(
 ): Promise<T> {
   const file = opened(path);
   try {
-    const { size } = fstatSync(file);
+    const status = fstatSync(file);
+    if (status.isFIFO())
+      throw new SnapshotFileError(
+        `${path} is a pipe, and a snapshot is read in several passes. Save it in a file first.`,
+      );
+    const { size } = status;
     const read = (from: number, length: number): Buffer => readAt(file, from, length);
     return await use({ ...contentOf(path, () => readSnapshotFile({ size, read })), size });
   } finally {

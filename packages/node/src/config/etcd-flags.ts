@@ -48,7 +48,11 @@ const GROUPS: readonly (readonly [flags: readonly string[], advice: string])[] =
     ["experimental-peer-skip-client-san-verification"],
     "give --peer-cert-allowed-cn, and a member that listens checks that name in place of the host",
   ],
-  [["cipher-suites"], "Node chooses them: set NODE_OPTIONS=--tls-cipher-list=NAME:NAME, with OpenSSL's names"],
+  [
+    ["cipher-suites"],
+    "Node chooses them: set NODE_OPTIONS=--tls-cipher-list=NAME:NAME, with OpenSSL's names such as ECDHE-RSA-AES256-GCM-SHA384",
+  ],
+  [["tls-min-version", "tls-max-version"], "set NODE_OPTIONS=--tls-min-v1.3 or --tls-max-v1.2"],
   [["client-crl-file", "peer-crl-file"], "to shut out a certificate, change the CA, which needs no restart"],
   [["client-cert-allowed-hostname"], "give the allowed clients a CA of their own, and name it with --trusted-ca-file"],
   [["host-whitelist"], "requests from web pages are refused, unless --cors allows them"],
@@ -63,7 +67,7 @@ const GROUPS: readonly (readonly [flags: readonly string[], advice: string])[] =
   [["enable-pprof"], "Node has a profiler of its own: node --cpu-prof"],
 ];
 
-/** The flags of etcd 3.4 without a counterpart here, with an alternative. */
+/** The flags of etcd without a counterpart here, with an alternative. */
 export const ETCD_ONLY: ReadonlyMap<string, string> = new Map(
   GROUPS.flatMap(([flags, advice]) => flags.map((flag) => [flag, advice] as const)),
 );

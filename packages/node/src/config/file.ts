@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import type * as Yaml from "yaml";
 import * as z from "zod";
 import { ETCD_ONLY } from "./etcd-flags.ts";
-import { FLAG_NAMES, isFlagName } from "./flags.ts";
+import { FLAG_NAMES, FLAGS, isFlagName } from "./flags.ts";
 import type { FlagName } from "./flags.ts";
 import type { Given } from "./given.ts";
 import { ConfigError } from "./problems.ts";
@@ -15,6 +15,8 @@ const scalar = z.union([z.string(), z.number(), z.boolean()]);
 const entry = z.union([scalar, z.array(scalar), z.null()]);
 const section = z.record(z.string(), entry);
 const file = z.record(z.string(), z.union([entry, section]));
+/** A value without quotes, as it stands in the file. */
+const written = z.object({ type: z.literal("PLAIN"), source: z.string() });
 type Entry = z.infer<typeof entry>;
 
 /** The sections of etcd's file, and the flags for their keys. */
@@ -43,15 +45,18 @@ const SECTIONS: ReadonlyMap<string, ReadonlyMap<string, FlagName>> = new Map<str
 ]);
 
 /**
- * The flags in the file at `path`, and errors in its other keys.
+ * The flags in the file at `path`, errors in its other keys, and warnings of values that are probably not meant.
  *
  * @throws ConfigError if there is no such file, or it is not a mapping
  */
 export function readConfigFile(path: string): {
   readonly given: readonly Given[];
   readonly problems: readonly string[];
+  /** Absent if there is none. */
+  readonly warnings?: readonly string[];
 } {
-  const content = file.safeParse(parse(path, read(path)));
+  const { data, document } = parse(path, read(path));
+  const content = file.safeParse(data);
   if (!content.success) {
     const [issue] = content.error.issues;
     const key = issue === undefined || issue.path.length === 0 ? "" : ` (see ${issue.path.join(".")})`;
@@ -59,8 +64,19 @@ export function readConfigFile(path: string): {
   }
   const given: Given[] = [];
   const problems: string[] = [];
+  const warnings = document.warnings.map(
+    ({ message }) => `${path} may not mean what it says: ${message.split(":\n")[0]}.`,
+  );
   const add = (key: string, name: FlagName, value: Entry): void => {
-    if (value !== null) given.push({ name, text: textOf(value), label: `${key} in ${path}` });
+    if (value === null) return;
+    const [text, label] = [textOf(value), `${key} in ${path}`];
+    const earlier = given.find((one) => one.name === name && one.text !== text);
+    if (earlier !== undefined)
+      warnings.push(`${earlier.label} is ignored, since ${key} is "${text}". Remove one of them.`);
+    const { source = text } = written.safeParse(document.getIn(key.split("."), true)).data ?? {};
+    if (typeof value === "number" && source !== text && typeof FLAGS[name].schema.safeParse(source).data === "string")
+      warnings.push(`${label} is read as the number ${text}. If "${source}" is meant, put it in quotes.`);
+    given.push({ name, text, label });
   };
   for (const [key, value] of Object.entries(content.data)) {
     const keys = SECTIONS.get(key);
@@ -77,7 +93,7 @@ export function readConfigFile(path: string): {
       }
     }
   }
-  return { given, problems };
+  return { given, problems, ...(warnings.length === 0 ? {} : { warnings }) };
 }
 
 function read(path: string): string {
@@ -88,7 +104,7 @@ function read(path: string): string {
   }
 }
 
-function parse(path: string, text: string): unknown {
+function parse(path: string, text: string): { readonly data: unknown; readonly document: Yaml.Document } {
   // Loading it takes a tenth of a member's start, and few members have such a file.
   const { parseDocument }: typeof Yaml = createRequire(import.meta.url)("yaml");
   // This parser also rejects duplicate keys, and aliases that would expand too far.
@@ -96,7 +112,7 @@ function parse(path: string, text: string): unknown {
   const [error] = document.errors;
   if (error !== undefined) throw new ConfigError([`${path} is not YAML: ${error.message.trimEnd()}`]);
   try {
-    return document.toJS({ maxAliasCount: 100 }) ?? {};
+    return { data: document.toJS({ maxAliasCount: 100 }) ?? {}, document };
   } catch (fault) {
     // Aliases are only resolved here.
     throw new ConfigError([`${path} is not YAML: ${errorText(fault)}. A value that begins with * needs quotes.`]);

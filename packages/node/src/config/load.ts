@@ -58,7 +58,11 @@ export function loadOptions(sources: Sources): { readonly options: NodeOptions; 
     );
   for (const problem of together) if (!isAbout(problem, unreadable, label)) problems.push(problem);
   if (resolved === null || problems.length > 0) throw new ConfigError(problems);
+  const isDirEmpty = sources.flags.get("data-dir")?.trim() === "";
   const warnings = [
+    ...(file.warnings ?? []),
+    // Usually from a shell's variable that is not set.
+    ...(isDirEmpty ? [`--data-dir is empty, so the data are in ${resolved.dataDir}.`] : []),
     ...unknownVariables(sources.environment),
     ...etcdVariables(sources.environment, given, path),
     ...etcdOnlyVariables(sources.environment),

@@ -1,6 +1,6 @@
 /** Fills in defaults that depend on other flags, and builds a member's options. */
 
-import { join } from "node:path";
+import { join, normalize } from "node:path";
 import type { FlagValues } from "./flag-values.ts";
 import type { FlagName } from "./flags.ts";
 import type { TlsFiles } from "../security/tls.ts";
@@ -16,7 +16,7 @@ const QUOTA_BYTES = 2 * 1024 * 1024 * 1024;
 /** The options for `values`. Returns null and adds to `problems` if a default can't be determined. */
 export function optionsOf(values: FlagValues, label: Label, problems: string[]): NodeOptions | null {
   const before = problems.length;
-  const dataDir = values["data-dir"] ?? `${values.name}.quorate`;
+  const dataDir = withoutDetours(values["data-dir"] ?? `${values.name}.quorate`);
   const advertisePeerUrls = advertised("initial-advertise-peer-urls", "listen-peer-urls", values, label, problems);
   const advertiseClientUrls = advertised("advertise-client-urls", "listen-client-urls", values, label, problems);
   const autoCompaction = autoCompactionOf(values, label, problems);
@@ -134,4 +134,9 @@ function peerTlsOf(values: FlagValues): TlsFiles | null {
     allowedCommonName: values["peer-cert-allowed-cn"],
     allowedHostname: values["peer-cert-allowed-hostname"],
   };
+}
+
+/** After a symbolic link, `..` means another folder to the system than to `join`, so a member's files would be in two. */
+function withoutDetours(path: string): string {
+  return path.includes("..") ? normalize(path) : path;
 }

@@ -6,7 +6,7 @@
 import { constants, createPrivateKey, X509Certificate } from "node:crypto";
 import type { KeyObject } from "node:crypto";
 import { readFile, stat } from "node:fs/promises";
-import { createSecureContext } from "node:tls";
+import { createSecureContext, DEFAULT_MIN_VERSION } from "node:tls";
 import type { ConnectionOptions, TlsOptions as NodeTlsOptions } from "node:tls";
 import { errorText } from "@quorate/core/words";
 import { blocksOf, subjectOf, trustedOf } from "./bundle.ts";
@@ -185,7 +185,8 @@ function contextOf({ cert, key, ca, crl }: TlsIdentity): ContextOptions {
     key,
     ...(ca === null ? {} : { ca: trustedOf(ca) }),
     ...(crl === null ? {} : { crl: [crl] }),
-    minVersion: "TLSv1.2",
+    // Node's flags can raise it, but not lower it.
+    minVersion: DEFAULT_MIN_VERSION === "TLSv1.3" ? "TLSv1.3" : "TLSv1.2",
   };
 }
 

@@ -30,6 +30,10 @@ test.each([
   expect(readFileSync(file, "utf8")).toBe(after);
 });
 
+test.skipIf(process.platform === "win32")("/dev/stdout may be a socket", () => {
+  expect(runWith("/dev/stdout", `output.write("line\\n");`)).toBe("line\n");
+});
+
 describe.skipIf(process.platform !== "linux")("an output that takes no more", () => {
   /** A named pipe, and a reader that does not wait. */
   function pipeOf(name: string): { path: string; openReader: () => number } {

@@ -53,6 +53,9 @@ export function openOutput(name: string): DestinationStream {
 
 /** A named pipe opens once it has a reader. It is then opened again, so that writes don't wait for that reader. */
 function openPath(path: string): number {
+  // A supervisor may give a socket, which can't be opened by its path.
+  const standard = ["/dev/stdin", "/dev/stdout", "/dev/stderr"].indexOf(path);
+  if (standard > 0 && fstatSync(standard).isSocket()) return standard;
   const descriptor = openSync(path, "a");
   if (!fstatSync(descriptor).isFIFO()) return descriptor;
   try {
