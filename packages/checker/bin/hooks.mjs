@@ -37,21 +37,11 @@ export function load(url, context, nextLoad) {
   return { format: "module", source: readFileSync(fileURLToPath(url), "utf8"), shortCircuit: true };
 }
 
-/** The query that gives a spec its own copies of the project's modules: see `src/catalog/spec-scope.ts`. */
-const SCOPE = /[?&](quorate-spec=\d+)/;
-
-function inScopeOf(importer, url) {
-  const [, scope] = SCOPE.exec(importer ?? "") ?? [];
-  return scope === undefined || SCOPE.test(url) ? url : `${url}${url.includes("?") ? "&" : "?"}${scope}`;
-}
-
-function asModule(resolved, specifier, { parentURL, conditions }) {
+function asModule(resolved, specifier) {
   const url = compiled[resolved.url];
   if (url !== undefined) return { url, format: "module", shortCircuit: true };
-  const found = isModule(resolved) ? { ...resolved, format: "module" } : resolved;
-  if (isOwn(specifier) || !isOfProject(found.url)) return found;
-  port.postMessage(fileURLToPath(found.url));
-  return new Set(conditions).has("require") ? found : { ...found, url: inScopeOf(parentURL, found.url) };
+  if (!isOwn(specifier) && isOfProject(resolved.url)) port.postMessage(fileURLToPath(resolved.url));
+  return isModule(resolved) ? { ...resolved, format: "module" } : resolved;
 }
 
 const tsconfigs = new Map();
@@ -62,12 +52,20 @@ function nearestPaths(specifier, importer) {
   if (process.env.TSX_TSCONFIG_PATH !== undefined) return [];
   try {
     const tsconfig = getTsconfig(dirname(fileURLToPath(importer)), undefined, tsconfigs);
-    const paths = tsconfig === null ? [] : (createPathsMatcher(tsconfig)?.(specifier) ?? []);
+    // The matcher also tries all other names below `baseUrl`, where a file could hide a package.
+    if (!Object.keys(tsconfig?.config.compilerOptions?.paths ?? {}).some((pattern) => fits(specifier, pattern)))
+      return [];
+    const paths = createPathsMatcher(tsconfig)(specifier).filter((path) => !/\.d\.[cm]?ts$/.test(path));
     return paths.map((path) => pathToFileURL(path).href);
   } catch {
     // An import that needs this file fails without it.
     return [];
   }
+}
+
+function fits(specifier, pattern) {
+  const [start, end] = pattern.split("*");
+  return end === undefined ? specifier === start : specifier.startsWith(start) && specifier.endsWith(end);
 }
 
 /** The arguments with which to look for an import, until it is found. The error of the last ones counts. */
@@ -81,7 +79,7 @@ export async function resolve(specifier, context, nextResolve) {
   let fault;
   for (const [name, from] of attemptsFor(specifier, context)) {
     try {
-      return asModule(await nextResolve(name, from), specifier, context);
+      return asModule(await nextResolve(name, from), specifier);
     } catch (error) {
       fault = error;
     }
@@ -94,7 +92,7 @@ export function resolveSync(specifier, context, nextResolve) {
   let fault;
   for (const [name, from] of attemptsFor(specifier, context)) {
     try {
-      return asModule(nextResolve(name, from), specifier, context);
+      return asModule(nextResolve(name, from), specifier);
     } catch (error) {
       fault = error;
     }

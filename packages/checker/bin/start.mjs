@@ -33,15 +33,15 @@ const isClone = import.meta.resolve("#main").endsWith(".ts");
 export async function start(beginning) {
   const compiled = await compiledSources();
   const urlOf = (url) => compiled[url] ?? url;
-  if (urlOf(beginning).endsWith(".ts")) await allowSources(compiled);
-  const { importing } = await import(urlOf(import.meta.resolve("#importing")));
   let isReady;
+  if (urlOf(beginning).endsWith(".ts")) await (isReady = allowSources(compiled));
+  const { importing } = await import(urlOf(import.meta.resolve("#importing")));
   importing.urlOf = async (url) => {
     if (compiled[url] === undefined) await (isReady ??= allowSources(compiled));
     return urlOf(url);
   };
   importing.engine = engine;
-  importing.takeFiles = takeFiles;
+  importing.files = importedFiles;
   await import(urlOf(beginning));
 }
 
@@ -90,11 +90,11 @@ function specsIn(folder) {
 
 /** The hooks, which may run in another thread, send the paths of imported files here. */
 const imported = new MessageChannel();
+const files = new Set();
 
-function takeFiles() {
-  const files = [];
-  for (let next; (next = receiveMessageOnPort(imported.port1));) files.push(next.message);
-  return files;
+function importedFiles() {
+  for (let next; (next = receiveMessageOnPort(imported.port1));) files.add(next.message);
+  return [...files];
 }
 
 /** From now on, modules in TypeScript can be imported. */

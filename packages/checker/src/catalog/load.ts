@@ -10,12 +10,11 @@ import type { SpecFiles } from "./catalog.ts";
 import { duplicateKeysIn } from "./duplicate-keys.ts";
 import { importing } from "./importing.ts";
 import { isShipped } from "./shipped.ts";
-import { enterScope } from "./spec-scope.ts";
 import { syntaxErrorFrom } from "./syntax-error.ts";
 import { withTsconfig } from "./tsconfig.ts";
 
 export async function loadSpec({ specFile }: SpecFiles): Promise<Spec> {
-  const spec = asSpec(specFile, await importDefault(specFile, await enterScope(specFile)));
+  const spec = asSpec(specFile, await importDefault(specFile));
   await warnOfDuplicates(specFile);
   return spec;
 }
@@ -43,8 +42,8 @@ export function asSpec(file: string, value: unknown): Spec {
 }
 
 /** The mutants in a spec's mutants file. */
-export async function loadMutants({ specFile, mutantsFile }: SpecFiles): Promise<readonly Mutant[]> {
-  const value = await importDefault(mutantsFile, await enterScope(specFile));
+export async function loadMutants({ mutantsFile }: SpecFiles): Promise<readonly Mutant[]> {
+  const value = await importDefault(mutantsFile);
   if (!Array.isArray(value) || !value.every(isMutant)) {
     const wrong = Array.isArray(value) ? value.findIndex((item) => !isMutant(item)) : -1;
     const fault = Array.isArray(value) ? ` ${faultOfMutant(value[wrong], wrong)}` : "";
@@ -59,10 +58,10 @@ export async function loadMutants({ specFile, mutantsFile }: SpecFiles): Promise
 }
 
 /** The default export of a file. @throws UserError if it cannot be loaded */
-export async function importDefault(file: string, query = ""): Promise<unknown> {
+export async function importDefault(file: string): Promise<unknown> {
   try {
     const url = await importing.urlOf(pathToFileURL(file).href);
-    const loaded = (await import(url + query)) as { readonly default?: unknown };
+    const loaded = (await import(url)) as { readonly default?: unknown };
     // A module may have been compiled to the older format.
     return isRecord(loaded.default) && loaded.default["__esModule"] === true
       ? loaded.default["default"]

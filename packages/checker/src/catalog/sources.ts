@@ -6,8 +6,8 @@ import { errorText } from "@quorate/core/words";
 import { esbuild } from "../esbuild.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { FINDING } from "../mutants/compile.ts";
+import { loadedFiles } from "./loaded-files.ts";
 import { AS_IN_NODE } from "./resolving.ts";
-import { filesLoadedFor } from "./spec-scope.ts";
 
 /** The part of the checker that explores states. Installed packages contain it too. */
 const ENGINE = fileURLToPath(new URL("../../src/run.ts", import.meta.url));
@@ -45,7 +45,7 @@ export async function hashOfSources(
     const inputs = Object.values(bundle.metafile.outputs).flatMap((output) => Object.entries(output.inputs));
     const bundled = new Set(inputs.flatMap(([file, { bytesInOutput }]) => (bytesInOutput > 0 ? [resolve(file)] : [])));
     // esbuild does not follow computed names, and drops imports that a package declares to be without effect.
-    const others = [...new Set(files.flatMap(filesLoadedFor))].filter((file) => !bundled.has(file));
+    const others = (await loadedFiles()).filter((file) => !bundled.has(file));
     const texts = [bundle.outputFiles[0]?.text ?? "", ...(await Promise.all(others.map(codeIn))).sort()];
     return createHash("sha256").update(texts.join("\0")).digest("hex");
   } catch (error) {
@@ -58,8 +58,7 @@ export async function hashOfSources(
 
 /** Without comments, if it is a script. */
 async function codeIn(file: string): Promise<string> {
-  // A spec may have tried to import a file that is not there.
-  const text = await readFile(file, "utf8").catch(() => "");
+  const text = await readFile(file, "utf8");
   const options = { loader: "default", sourcefile: file, minifyWhitespace: true, logLevel: "silent" } as const;
   return esbuild()
     .transform(text, options)

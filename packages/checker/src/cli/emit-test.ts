@@ -10,6 +10,7 @@ import type { Console } from "../report/console.ts";
 import type { TraceOrigin } from "../trace/itf.ts";
 import { testText } from "../trace/test-text.ts";
 import type { Trace } from "../trace/trace.ts";
+import { fileWord } from "./file-word.ts";
 import { write } from "./write.ts";
 
 /** @param file the user's file for the test; null for one beside the spec */
@@ -55,6 +56,6 @@ function realPathOf(path: string): string {
 
 /** The spec's folder, or this one if the spec is an installed package. */
 function besideSpec(specFile: string, property: string): string {
-  const name = `${basename(specFile).replace(/\.[cm]?[jt]s$/, "")}.${property.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, "-")}.test.ts`;
+  const name = `${basename(specFile).replace(/\.[cm]?[jt]s$/, "")}.${fileWord(property)}.test.ts`;
   return specFile.includes(`${sep}node_modules${sep}`) ? name : join(relative(".", dirname(specFile)), name);
 }

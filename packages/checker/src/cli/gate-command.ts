@@ -45,8 +45,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   const jobs: Job[] = [];
   // One of them must not hide the results of all others.
   const unloadable: { readonly files: SpecFiles; readonly error: UserError }[] = [];
-  const specs = listSpecs(folder);
-  for (const files of specs) {
+  for (const files of listSpecs(folder)) {
     if (!existsSync(files.manifestFile)) {
       plain.note(`quorate-check: warning: ${files.name} has no manifest.json, so its counts are not checked.`);
     }
@@ -60,7 +59,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
       unloadable.push({ files, error });
     }
   }
-  for (const file of straySpecs(folder, specs)) {
+  for (const file of await straySpecs(folder)) {
     plain.note(`quorate-check: warning: the gate does not run ${file}. Name it spec.ts, in a folder of its own.`);
   }
   if (jobs.length + unloadable.length === 0)

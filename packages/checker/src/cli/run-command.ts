@@ -8,7 +8,6 @@ import { loadSpec } from "../catalog/load.ts";
 import { cellSettings, gateSettings, modelSetting, readAssignments, setting } from "../catalog/settings.ts";
 import type { Setting } from "../catalog/settings.ts";
 import { hashOfSources } from "../catalog/sources.ts";
-import { enterScope } from "../catalog/spec-scope.ts";
 import type { CheckpointPlace } from "../checkpoint/checkpoints.ts";
 import type { DiskPlace } from "../disk/disk-search.ts";
 import { drawingOf } from "../diagram/drawing.ts";
@@ -100,7 +99,6 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   for (const index of indices) {
     const { selection, spec, setting: found, matrix } = settings[index] as Planned;
     if (codes.length > 0 && matrix === undefined) console.report("");
-    await enterScope(selection.files.specFile);
     const done = await runOne(console, selection.files, spec, found, options, signal, matrix !== undefined).catch(
       userErrorAsResult,
     );

@@ -103,26 +103,29 @@ test.for(IMPORTS)("a change counts in a module that is imported $way", async ({ 
 test.for([
   ["a module", `import { c } from "../../c.ts";`],
   ["a module in the older format", `import c from "../../c.cjs";`],
-  ["JSON", `import c from "../../c.json" with { type: "json" };`],
+  ["a global", `const c = globalThis;`],
   ["the environment", `const c = process.env;`],
-] as const)("specs do not see what others have changed in %s", async ([, head]) => {
+] as const)("in the gate, specs do not see what others have changed in %s", async ([, head]) => {
   const bad = "Number(c.bad ?? 2)";
   // Each thread of the gate begins with one of these.
   const changing = Array.from({ length: availableParallelism() }, (_, n) => [
     `own/a${n}/spec.ts`,
     specWith(`${head} c.bad = 99;`, bad),
   ]);
-  const shared = { "c.ts": "export const c = {};", "c.cjs": "", "c.json": "{}" };
+  const shared = { "c.ts": "export const c = {};", "c.cjs": "" };
   const { check } = project({ ...shared, ...Object.fromEntries(changing), "own/b/spec.ts": specWith(head, bad) });
-  const verdictsOf = async (names: string) =>
-    (await check(`run ${names} --json`)).stdout
-      .trim()
-      .split("\n")
-      .map((line) => JSON.parse(line).verdict);
-
-  expect(await verdictsOf("a0 b")).toEqual(["holds", "violated"]);
-  expect(await verdictsOf("b a0")).toEqual(["violated", "holds"]);
   expect(await check()).toMatchObject({ code: EXIT.safety });
+});
+
+test("each spec gets what a package puts into the environment", async () => {
+  const spec = specWith(`import "settings";`, "Number(process.env.BAD ?? 2)");
+  const specs = Array.from({ length: availableParallelism() + 1 }, (_, n) => [`own/a${n}/spec.ts`, spec]);
+  const { check } = project({
+    ...Object.fromEntries(specs),
+    "package.json": "{}",
+    "node_modules/settings/index.js": "process.env.BAD = 99;",
+  });
+  expect([(await check()).code, (await check("run a0 a1")).code]).toEqual([EXIT.ok, EXIT.ok]);
 });
 
 test("mutants do not see what earlier ones have changed in a module", async () => {

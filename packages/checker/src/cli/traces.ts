@@ -10,6 +10,7 @@ import { commandLine } from "../report/command-line.ts";
 import type { Console } from "../report/console.ts";
 import { pictureLines } from "./pictures.ts";
 import type { Pictures } from "./pictures.ts";
+import { fileWord } from "./file-word.ts";
 import { write } from "./write.ts";
 
 /** The folder below the current one for traces without a file name. */
@@ -104,5 +105,5 @@ function freeFile(
 
 function fileName({ spec, model, mutant }: TraceTarget, property: string): string {
   const parts = [spec.replace(/\.[cm]?[jt]s$/, ""), mutant === undefined ? model : `mutant-${mutant}`, property];
-  return `${parts.map((part) => part.replace(/[^\p{L}\p{M}\p{N}_-]+/gu, "-").replace(/^-+|-+$/g, "")).join("-")}.itf.json`;
+  return `${parts.map((part) => fileWord(part).replace(/^-+|-+$/g, "")).join("-")}.itf.json`;
 }

@@ -3,7 +3,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { errorText } from "@quorate/core/words";
 import { returnsWithin } from "../call-timeout.ts";
-import { filesLoadedFor } from "../catalog/spec-scope.ts";
+import { loadedFiles } from "../catalog/loaded-files.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { open, SubjectError } from "../run.ts";
 import { buildSpec } from "../run-spec.ts";
@@ -41,8 +41,7 @@ function inTime<T>(compute: () => T): T {
 }
 
 try {
-  const work = workerData as Work;
-  const { title, spec, parameters } = await load(work);
+  const { title, spec, parameters } = await load(workerData as Work);
   const subject = buildSpec(title, spec, parameters);
   const walk = inTime(() => new Walk(open(subject, undefined), subject.kind === "cluster"));
   if (walk.fault !== "") {
@@ -55,7 +54,7 @@ try {
       post({ type: "fault", id, text: errorText(error) });
     }
   });
-  post({ type: "ready", title, about: spec.about, files: filesLoadedFor(work.files.specFile) });
+  post({ type: "ready", title, about: spec.about, files: await loadedFiles() });
 } catch (error) {
   post(failureOf(error instanceof SubjectError ? new UserError(EXIT.load, error.message) : error));
 }

@@ -1,6 +1,8 @@
 /** Runs jobs in parallel, with one thread for each processor. */
 
 import { availableParallelism } from "node:os";
+import type { Worker } from "node:worker_threads";
+import { isShipped } from "../catalog/shipped.ts";
 import type { Progress } from "../run.ts";
 import type { Console } from "../report/console.ts";
 import { UserError } from "../exit.ts";
@@ -89,6 +91,7 @@ export class Pool {
         for (let index = queue.next(thread); index !== null && !signal.aborted; index = queue.next(thread)) {
           const job = jobs[index] as Job;
           const edited = await edits[index];
+          thread.useFor((await isShipped(job.files.specFile)) ? SHIPPED : job.files.specFile);
           if (job.type === "mutant") thread.useModules(await modules);
           // Then the thread has ended, and would never answer.
           if (signal.aborted) break;
@@ -134,19 +137,45 @@ function compileInTurn(
   });
 }
 
+/** Stands for all specs that are shipped, which change nothing that they share. */
+const SHIPPED = "shipped";
+
+/** Before any spec could change it. */
+const ENVIRONMENT = { ...process.env };
+
+function startWorker(): Worker {
+  const worker = startThread(moduleAt("./job-thread.ts", import.meta.url), {}, ENVIRONMENT);
+  worker.unref();
+  return worker;
+}
+
 class Thread {
-  readonly #worker = startThread(moduleAt("./job-thread.ts", import.meta.url));
+  #worker = startWorker();
+  #engine = "";
+  /** The spec whose code it has loaded. */
+  #spec: string | null = null;
   #hasModules = false;
   /** The error that has ended it, which may come between two jobs. */
   #error: Error | null = null;
 
-  constructor() {
-    this.#worker.unref();
-  }
-
   /** Has to be called before the first job. */
   useEngine(source: string): void {
+    this.#engine = source;
     this.#tell({ type: "engine", source });
+  }
+
+  /**
+   * Starts again for another spec. The last one may have changed a module or the environment, and verdicts would then depend on the
+   * number of processors.
+   */
+  useFor(spec: string): void {
+    const isUsed = this.#spec !== null && this.#spec !== spec;
+    this.#spec = spec;
+    if (!isUsed) return;
+    void this.end();
+    this.#worker = startWorker();
+    this.#hasModules = false;
+    this.useEngine(this.#engine);
   }
 
   /** Has to be called before the first mutant. */

@@ -5,9 +5,10 @@ import { AS_IN_NODE } from "../catalog/resolving.ts";
 import { esbuild } from "../esbuild.ts";
 import { FINDING } from "./compile.ts";
 import type { Edit } from "./edit.ts";
-import { PLACE, PLACE_NAMES, placeOf, withPrefix } from "./place.ts";
+import { OLDER_PLACE, PLACE, PLACE_NAMES, placeOf, withPrefix } from "./place.ts";
 
 const SCRIPT = /\.[cm]?[jt]sx?$/;
+const MODULE_SYNTAX = /^(import|export)[\s{*"']/m;
 
 /** The text of one module that has a spec and all that it imports, with an edit. */
 export async function bundleEdited(specFile: string, edit: Edit): Promise<string> {
@@ -18,7 +19,11 @@ export async function bundleEdited(specFile: string, edit: Edit): Promise<string
     format: "esm",
     // Node also runs a module whose package says that it has no side effects.
     ignoreAnnotations: true,
-    define: { ...PLACE_NAMES, "require.resolve": "__quorateRequire.resolve" },
+    define: {
+      ...PLACE_NAMES,
+      "require.resolve": "__quorateRequire.resolve",
+      "import.meta.resolve": "import.meta.resolve",
+    },
     // Modules in the older format need `require` for whatever is not in the bundle.
     banner: {
       js: `import { createRequire as __quorateRequireAt } from "node:module"; const require = ${requireAt(resolve(specFile))};`,
@@ -30,7 +35,9 @@ export async function bundleEdited(specFile: string, edit: Edit): Promise<string
 
 function withPlace(source: string, path: string): string {
   if (!SCRIPT.test(path)) return source;
-  return withPrefix(`var ${PLACE} = ${JSON.stringify(placeOf(path))}, __quorateRequire = ${requireAt(path)};`, source);
+  const own = `var ${PLACE} = ${JSON.stringify(placeOf(path))}, __quorateRequire = ${requireAt(path)};`;
+  const older = MODULE_SYNTAX.test(source) ? "" : `var [${OLDER_PLACE}] = [${PLACE}.filename, ${PLACE}.dirname];`;
+  return withPrefix(own + older, source);
 }
 
 /** Code for the `require` of a file. */

@@ -1,18 +1,26 @@
 /** Evaluates compiled modules. Copies of a spec with different edits share all modules that an edit does not reach. */
 
 import { createRequire, isBuiltin } from "node:module";
+import { dirname } from "node:path";
 import { pathToFileURL } from "node:url";
 import * as checker from "../index.ts";
 import { CHECKER } from "./compile.ts";
 import type { CompiledModules } from "./compile.ts";
-import { PLACE, placeOf, withPrefix } from "./place.ts";
+import { OLDER_PLACE, PLACE, placeOf, withPrefix } from "./place.ts";
 import type { Place } from "./place.ts";
 
 interface Module {
   exports: unknown;
 }
 
-type Evaluate = (module: Module, exports: unknown, require: (name: string) => unknown, place: Place) => void;
+type Evaluate = (
+  module: Module,
+  exports: unknown,
+  require: (name: string) => unknown,
+  place: Place,
+  filename: string,
+  folder: string,
+) => void;
 
 /** An edit imports a module that is not among the compiled ones. */
 export class UnknownImport extends Error {}
@@ -20,7 +28,7 @@ export class UnknownImport extends Error {}
 export class Linker {
   readonly #modules: CompiledModules;
   readonly #importers = new Map<string, string[]>();
-  readonly #functions = new Map<string, Evaluate>();
+  #functions = new Map<string, Evaluate>();
   /** The modules without an edit. */
   readonly #shared = new Map<string, Module>([[CHECKER, { exports: { ...checker } }]]);
 
@@ -56,7 +64,7 @@ export class Linker {
         const require = (name: string): unknown => required(path, name);
         require.resolve = (name: string): string => createRequire(path).resolve(name);
         try {
-          evaluate(module, module.exports, require, placeOf(path));
+          evaluate(module, module.exports, require, placeOf(path), path, dirname(path));
         } catch (error) {
           // The next mutant must not get half of it.
           loaded.delete(path);
@@ -82,7 +90,9 @@ export class Linker {
 
   /** A linker that shares no evaluated modules with this one. */
   fresh(): Linker {
-    return new Linker(this.#modules);
+    const linker = new Linker(this.#modules);
+    linker.#functions = this.#functions;
+    return linker;
   }
 
   /** A module, and all that import it or one of these. */
@@ -113,8 +123,8 @@ export class Linker {
 
 /** A module's code as a function. Only for evaluated text does Node 20 use the map to the lines of the source. */
 function functionOf(path: string, code: string, isStrict: boolean): Evaluate {
-  const directive = isStrict ? `"use strict";` : "";
-  const head = `(function (module, exports, require, ${PLACE}) {${directive}`;
+  const names = isStrict ? PLACE : `${PLACE}, ${OLDER_PLACE}`;
+  const head = `(function (module, exports, require, ${names}) {${isStrict ? `"use strict";` : ""}`;
   // oxlint-disable-next-line no-eval -- the user's own source, which is loaded to be run
   return (0, eval)(`${withPrefix(head, code)}\n})\n//# sourceURL=${pathToFileURL(path).href}`) as Evaluate;
 }
@@ -122,5 +132,8 @@ function functionOf(path: string, code: string, isStrict: boolean): Evaluate {
 /** What an `import` gets of a module in the older format: all its exports are the default, even if it says that it was compiled. */
 function asImported(exported: unknown): unknown {
   const { __esModule: isCompiled } = (exported ?? {}) as { readonly __esModule?: unknown };
-  return isCompiled === true ? { ...(exported as object), __esModule: true, default: exported } : exported;
+  if (isCompiled !== true) return exported;
+  // A getter must not be called before it is read: it may load a package that is missing.
+  const fields = Object.getOwnPropertyDescriptors(exported);
+  return Object.defineProperties({}, { ...fields, default: { value: exported, enumerable: true } });
 }

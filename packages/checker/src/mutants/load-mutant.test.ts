@@ -64,6 +64,14 @@ const PROJECTS: { readonly [name: string]: Project } = {
     "a.cjs",
     `for (const file of [__filename, __dirname + "/data.cjs"]) require("fs").statSync(file);`,
   ),
+  "a test for the format": withScript(
+    "a.ts",
+    `export const a = 1; if (typeof __dirname !== "undefined") throw new Error("older");`,
+  ),
+  "a getter that throws": withScript(
+    "a.cjs",
+    `module.exports = { __esModule: true, get a() { throw new Error("read"); } };`,
+  ),
   "require.resolve": withScript("a.cjs", `require(require.resolve("./data.cjs"));`),
   "a missing package that is tried": withScript(
     "a.cjs",

@@ -14,12 +14,14 @@ export function placeOf(path: string): Place {
 
 /** The variable in which compiled code has its place. */
 export const PLACE = "__quoratePlace";
+/** Those that only modules in the older format have. Some code tells the formats apart by them. */
+export const OLDER_PLACE = "__quorateFilename, __quorateDirname";
 
 /** For esbuild's option `define`. */
 export const PLACE_NAMES: { readonly [name: string]: string } = {
   "import.meta": PLACE,
-  __filename: `${PLACE}.filename`,
-  __dirname: `${PLACE}.dirname`,
+  __filename: "__quorateFilename",
+  __dirname: "__quorateDirname",
 };
 
 /** Puts a statement on the first line, so that all lines keep their numbers. */

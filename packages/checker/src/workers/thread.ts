@@ -2,7 +2,6 @@
 
 import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
-import { firstEnvironment } from "../catalog/spec-scope.ts";
 import { UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { reserveForJson } from "../report/stdout.ts";
@@ -25,11 +24,11 @@ export function logToStderr(): void {
 }
 
 /** Starts a thread with a module of this command, which reads `data` from its `workerData`. */
-export function startThread(module: URL, data: object = {}): Worker {
+export function startThread(module: URL, data: object = {}, env: NodeJS.ProcessEnv = process.env): Worker {
   // Has no effect on threads that run already.
   setFlagsFromString(`--min-semi-space-size=${YOUNG_MB}`);
   return new Worker(new URL("../../bin/thread.mjs", import.meta.url), {
-    env: firstEnvironment(),
+    env,
     workerData: { ...data, module: module.href },
   });
 }
