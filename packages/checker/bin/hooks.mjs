@@ -37,9 +37,21 @@ export function load(url, context, nextLoad) {
   return { format: "module", source: readFileSync(fileURLToPath(url), "utf8"), shortCircuit: true };
 }
 
+/** With asynchronous hooks and without `"type": "module"`, tsx compiles a file to the older format if names are imported from it. */
+const IN_OLDER_FORMAT = /%3Ftsx-commonjs-.*/;
+
+/** Node would take all exports of such a file together for its default export. */
+function withDefault(url) {
+  const from = JSON.stringify(url);
+  const source = `import all from ${from}; export * from ${from}; export default all?.__esModule && "default" in all ? all.default : all;`;
+  return { url: `data:text/javascript;base64,${btoa(source)}`, format: "module", shortCircuit: true };
+}
+
 function asModule(resolved, specifier) {
   const url = compiled[resolved.url];
   if (url !== undefined) return { url, format: "module", shortCircuit: true };
+  const source = resolved.url.replace(IN_OLDER_FORMAT, "");
+  if (source !== resolved.url && isModule({ url: source })) return withDefault(resolved.url);
   if (!isOwn(specifier) && isOfProject(resolved.url)) port.postMessage(fileURLToPath(resolved.url));
   return isModule(resolved) ? { ...resolved, format: "module" } : resolved;
 }
@@ -76,6 +88,9 @@ function attemptsFor(specifier, context) {
 }
 
 export async function resolve(specifier, context, nextResolve) {
+  // The imports of `withDefault`.
+  if (context.parentURL?.startsWith("data:") && IN_OLDER_FORMAT.test(specifier))
+    return { url: specifier, format: "commonjs", shortCircuit: true };
   let fault;
   for (const [name, from] of attemptsFor(specifier, context)) {
     try {

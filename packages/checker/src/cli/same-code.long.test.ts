@@ -128,6 +128,15 @@ test("each spec gets what a package puts into the environment", async () => {
   expect([(await check()).code, (await check("run a0 a1")).code]).toEqual([EXIT.ok, EXIT.ok]);
 });
 
+test("a default import beside named ones has its value, also in a project of the older format", async () => {
+  const { check } = project({
+    "package.json": "{}",
+    "p.ts": "export default 1; export const more = 1;",
+    "own/a/spec.ts": specWith(`import some, { more } from "../../p.ts";`, "some + more"),
+  });
+  expect(await check("run a")).toMatchObject({ code: EXIT.safety });
+});
+
 test("mutants do not see what earlier ones have changed in a module", async () => {
   const { check } = project({
     "c.ts": "export const c = {};",
