@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
 import { readJson } from "./admission/record.ts";
-import { IDENTITY_FILE, readIdentity } from "./server/identity.ts";
+import { readIdentity } from "./server/identity.ts";
+import { IDENTITY_FILE } from "./storage/file-names.ts";
 import { corrupt } from "./storage/error.ts";
 
 const ADVICE = /member remove.*member add.*With fixed-leader or paxos-rounds, save a snapshot/s;

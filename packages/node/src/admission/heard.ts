@@ -9,6 +9,7 @@ import { join } from "node:path";
 import type { Plain } from "@quorate/core";
 import { errorText } from "@quorate/core/words";
 import * as z from "zod";
+import { HEARD_FILE } from "../storage/file-names.ts";
 import type { MemberId } from "../store/types.ts";
 import { isOfEarlierVersion } from "./introduction.ts";
 import { readJson } from "./record.ts";
@@ -19,9 +20,6 @@ export type Directories = { readonly [member: MemberId]: readonly string[] };
 
 const directories: z.ZodType<Directories> = z.record(z.string(), z.array(z.string()));
 const question = z.strictObject({ type: z.literal("directories"), directories });
-
-/** A file of its own, which earlier versions ignore. */
-export const HEARD_FILE = "heard.json";
 
 /** @throws IdentityError if the file can't be used */
 export function readHeard(dataDir: string): Directories {

@@ -7,6 +7,7 @@ import * as z from "zod";
 import { REPLACING_ANY } from "../replacing.ts";
 import { IdentityError } from "../server/identity.ts";
 import { writeWhole } from "../server/whole-file.ts";
+import { RECORD_FILE } from "../storage/file-names.ts";
 import type { MemberId } from "../store/types.ts";
 
 /**
@@ -41,8 +42,6 @@ const schema: z.ZodType<AdmissionRecord> = z.strictObject({
   mark: z.string().nullable(),
   known: z.record(z.string(), z.strictObject({ directory: z.string(), wasFounding: z.boolean() })),
 });
-
-export const RECORD_FILE = "admission.json";
 
 export function newRecord(standing: Standing, source: string | null): AdmissionRecord {
   return { version: 1, directory: randomBytes(16).toString("hex"), standing, source, mark: null, known: {} };

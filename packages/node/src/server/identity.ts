@@ -8,6 +8,7 @@ import { clusterIdOf } from "../config/ids.ts";
 import { REPLACING_ANY } from "../replacing.ts";
 import { memberSchema } from "../store/commands.ts";
 import type { Member, MemberId } from "../store/types.ts";
+import { IDENTITY_FILE } from "../storage/file-names.ts";
 import { writeWhole } from "./whole-file.ts";
 
 const memberId = z.string().regex(/^[0-9a-f]{16}$/);
@@ -49,8 +50,6 @@ export class IdentityError extends Error {
     this.name = "IdentityError";
   }
 }
-
-export const IDENTITY_FILE = "member.json";
 
 /** An older copy of the directory would not do: it lacks what this member has promised and acknowledged since. */
 const REPLACE = `To go on, ${REPLACING_ANY}.`;

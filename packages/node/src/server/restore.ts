@@ -8,23 +8,21 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { nodeId } from "@quorate/core";
 import type { Signature } from "@quorate/core";
-import { HEARD_FILE } from "../admission/heard.ts";
-import { newRecord, readRecord, RECORD_FILE, writeRecord } from "../admission/record.ts";
+import { newRecord, readRecord, writeRecord } from "../admission/record.ts";
 import { encode } from "../codec.ts";
 import type { NodeOptions } from "../config/options.ts";
 import { encodedEntriesOf, Page } from "../pages/page.ts";
 import { loadProtocol } from "../protocols/load.ts";
 import type { Runnable } from "../protocols/index.ts";
 import { readContents } from "../storage/contents.ts";
-import { DATABASE_FILES } from "../storage/database.ts";
 import { systemError, withLastStep } from "../storage/error.ts";
-import { journalFile } from "../storage/journal/files.ts";
+import { MEMBER_FILES } from "../storage/file-names.ts";
 import { holdDirectory, openHeld } from "../storage/storage.ts";
 import { lessorTermOf, storeMachine, withMembers } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { Member } from "../store/types.ts";
 import { BootstrapError, foundCluster } from "./bootstrap.ts";
-import { IDENTITY_FILE, readIdentity, writeIdentity } from "./identity.ts";
+import { readIdentity, writeIdentity } from "./identity.ts";
 import type { Identity } from "./identity.ts";
 import { adviceOnMark, isRestoring, markRestoring, unmarkRestoring } from "./restore-mark.ts";
 
@@ -81,10 +79,8 @@ function begin(dataDir: string): void {
     throw new BootstrapError(`${dataDir} has data already. Give a directory that is not there yet.`);
   }
   markRestoring(dataDir);
-  // The identity comes first: without the record it would count as a member's.
-  const files = [IDENTITY_FILE, RECORD_FILE, HEARD_FILE, ...DATABASE_FILES].map((name) => join(dataDir, name));
   try {
-    for (const path of [...files, journalFile(dataDir, 0), journalFile(dataDir, 1)]) rmSync(path, { force: true });
+    for (const name of MEMBER_FILES) rmSync(join(dataDir, name), { force: true });
   } catch (error) {
     throw systemError(dataDir, "removing the files of an unfinished restore", error);
   }

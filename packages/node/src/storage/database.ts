@@ -10,6 +10,7 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { open } from "lmdb";
 import { databaseError } from "./error.ts";
+import { DATA_FILE, READERS_FILE } from "./file-names.ts";
 import { hasRoom } from "./room.ts";
 
 export type Operation =
@@ -28,12 +29,9 @@ export type Records = Database & {
   read(key: Buffer): Buffer | null;
 };
 
-/** The files that LMDB creates in a directory. */
-export const DATABASE_FILES: readonly string[] = ["data.mdb", "lock.mdb"];
-
 /** The file in which LMDB keeps a directory's data. */
 export function dataFile(directory: string): string {
-  return join(directory, "data.mdb");
+  return join(directory, DATA_FILE);
 }
 
 /** The size of that file in bytes. */
@@ -96,7 +94,7 @@ const LOCK_BYTES = 8192;
 
 /** Whether LMDB needs no space for its table of readers. A file that was only extended has a length, but no blocks yet. */
 function hasLockFile(directory: string): boolean {
-  const found = statSync(join(directory, "lock.mdb"), { throwIfNoEntry: false });
+  const found = statSync(join(directory, READERS_FILE), { throwIfNoEntry: false });
   return found !== undefined && found.size >= LOCK_BYTES && found.blocks > 0;
 }
 

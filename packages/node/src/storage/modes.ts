@@ -2,12 +2,11 @@
 
 import { chmodSync, closeSync, openSync, readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { MEMBER_FILES } from "./file-names.ts";
 
 const OTHERS = 0o077;
 /** Marks a folder that all users share, such as the one for temporary files. */
 const STICKY = 0o1000;
-/** The files of a member. An operator may keep others beside them. */
-const OWN = /^((data|lock)\.mdb|journal-\d|(member|admission|heard)\.json)/;
 
 /**
  * Removes the rights of other users from `directory` and the member's files. Creates missing `files`, since LMDB would create them
@@ -37,8 +36,9 @@ export function readableByOthers(directory: string): readonly string[] {
 }
 
 function pathsOf(directory: string): readonly string[] {
+  // A longer name is that of a new version that is being written, or of a copy.
   const files = readdirSync(directory, { withFileTypes: true }).filter(
-    (entry) => entry.isFile() && OWN.test(entry.name),
+    (entry) => entry.isFile() && MEMBER_FILES.some((own) => entry.name.startsWith(own)),
   );
   const isShared = (statSync(directory).mode & STICKY) !== 0;
   return [...(isShared ? [] : [directory]), ...files.map(({ name }) => join(directory, name))];

@@ -15,6 +15,7 @@ import {
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { dataFile } from "../database.ts";
+import { journalName } from "../file-names.ts";
 import { blankSectors, JournalFault, SECTOR_BYTES } from "./sectors.ts";
 
 /** The number of sectors in a file: 2 MiB. All writes until it is full reach the database as one transaction. */
@@ -27,7 +28,7 @@ const writeAt = promisify(write);
 const flush = promisify(fdatasync);
 
 export function journalFile(directory: string, number: number): string {
-  return join(directory, `journal-${number % 2}`);
+  return join(directory, journalName(number));
 }
 
 /** Creates both files, or replaces them, without content. */
