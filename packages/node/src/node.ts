@@ -133,6 +133,7 @@ async function start<S extends Signature>(
     cacheBytes: memoryShares().cacheBytes,
     sync: options.sync,
     onCorrupt,
+    onLost: onCorrupt,
   });
   let recording: Recording<S> | null = null;
   try {
@@ -234,7 +235,7 @@ function recordingOf<S extends Signature>(
 type Given<S extends Signature> = MemberParts<S> & {
   readonly telemetry: Telemetry;
   readonly admission: AdmissionRecord;
-  /** Resolves when a damaged page is read. */
+  /** Resolves when a damaged page is read, or a file of the storage is lost. */
   readonly corrupted: Promise<Error>;
   readonly clientTls: TlsIdentity | null;
   readonly peerTls: TlsIdentity | null;
@@ -249,12 +250,14 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   });
   let member: Member | null = null;
   let transport: Peers | null = null;
-  const heard = openHeard(options.dataDir, given.admission, () => transport, log);
+  const place = (): string => storage.place();
+  const heard = openHeard(place, given.admission, () => transport, log);
   const dropped = new DroppedMessages();
   const onLoss = (peer: NodeId): void => member?.onLoss(peer);
   const admission = openAdmission({
     ...given,
     heard,
+    place,
     log,
     voters: () => member?.view.voters ?? [],
     onAdmitted: () => {

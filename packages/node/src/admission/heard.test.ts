@@ -90,7 +90,12 @@ function newFolder() {
 test("a file that can't be written gives one warning, and is written when it can be", async () => {
   const [folder, warn] = [newFolder(), vi.fn()];
   const peers = { ask: () => Promise.resolve({ m3: ["x"] }), status: () => [] };
-  const heard = openHeard(folder, recordWith({}), () => peers, { warn, debug: () => undefined });
+  const heard = openHeard(
+    () => folder,
+    recordWith({}),
+    () => peers,
+    { warn, debug: () => undefined },
+  );
   const obstacle = join(folder, `${HEARD_FILE}.new`);
   mkdirSync(obstacle);
   expect([await heard.exchange("other"), await heard.exchange("other")]).toEqual([false, false]);

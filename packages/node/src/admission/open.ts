@@ -43,21 +43,22 @@ export function hintOnUnknown(
 }
 
 /**
+ * @param place the data directory, which may be renamed while the member runs
  * @param peers null until the transport is open
  * @throws IdentityError if the file can't be used
  */
 export function openHeard(
-  dataDir: string,
+  place: () => string,
   record: AdmissionRecord,
   peers: () => Pick<Peers, "ask" | "status"> | null,
   log: Pick<PeerLog, "debug" | "warn">,
 ): HeardDirectories {
-  const file = join(dataDir, HEARD_FILE);
   let isFailing = false;
   return new HeardDirectories({
     record,
-    heard: readHeard(dataDir),
+    heard: readHeard(place()),
     write: (heard) => {
+      const file = join(place(), HEARD_FILE);
       try {
         writeWhole(file, heard);
         isFailing = false;
@@ -82,6 +83,8 @@ export function openAdmission(given: {
   readonly identity: Identity;
   readonly admission: AdmissionRecord;
   readonly heard: HeardDirectories;
+  /** As for `openHeard`. */
+  readonly place: () => string;
   readonly log: PeerLog;
   readonly voters: () => readonly MemberId[];
   readonly onAdmitted: () => void;
@@ -110,7 +113,7 @@ export function openAdmission(given: {
     dataDir,
     record,
     write: (changed) => {
-      writeRecord(dataDir, changed);
+      writeRecord(given.place(), changed);
       heard.onRecord(changed);
     },
     hasHeardOfOther: (member, directory) => heard.hasOther(member, directory),

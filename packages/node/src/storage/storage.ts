@@ -10,6 +10,7 @@ import { difference } from "./difference.ts";
 import type { Numbers } from "./difference.ts";
 import { StorageError, systemError } from "./error.ts";
 import { DATABASE_FILES } from "./file-names.ts";
+import { HeldFiles } from "./held-files.ts";
 import { JournaledDatabase } from "./journal/journaled.ts";
 import type { Layout } from "./layout.ts";
 import { lock } from "./lock.ts";
@@ -33,6 +34,8 @@ export type StorageOptions<D> = {
   readonly sync: boolean;
   /** Called when a damaged page is read, whatever its reader does with the error. The node has to stop then. */
   readonly onCorrupt?: (error: StorageError) => void;
+  /** Called soon after the database or a journal was deleted or replaced. The node has to stop then too. */
+  readonly onLost?: (error: StorageError) => void;
 };
 
 export type Storage<D> = {
@@ -75,6 +78,8 @@ export type Storage<D> = {
   room(bytesMax: number, added: number): Promise<void> | null;
   /** The size of the database's file in bytes. Free space in the file is used before it grows. */
   size(): number;
+  /** A path for writing other files to the directory, which may have been renamed. */
+  place(): string;
   /** Waits for the current write, and releases the directory. Further calls have no effect. */
   close(): Promise<void>;
 };
@@ -117,7 +122,7 @@ export async function openHeld<D>(options: StorageOptions<D>, release: () => Pro
 }
 
 async function start<D>(
-  { directory, identity, layout, sync, cacheBytes = CACHE_BYTES, onCorrupt }: StorageOptions<D>,
+  { directory, identity, layout, sync, cacheBytes = CACHE_BYTES, onCorrupt, onLost }: StorageOptions<D>,
   contents: Contents | null,
   database: Records,
   release: () => Promise<void>,
@@ -137,6 +142,8 @@ async function start<D>(
   const marker = isMarked(contents, layout.format) ? [] : [markerOf(layout.format, identity)];
   const opened = await JournaledDatabase.open(directory, database, sync, contents?.journals ?? null, marker);
   journaled = opened;
+  const files = await holdFiles(directory, opened);
+  if (onLost !== undefined) files.watch(onLost);
   // Chunks left by a crash.
   pages.remove(found.unlisted);
   const committed = contents?.written?.head.committed ?? 0;
@@ -167,6 +174,7 @@ async function start<D>(
   const end = async (): Promise<void> => {
     await writer.end();
     try {
+      await files.close();
       await pages.close();
       // The caller of `save` gets its error.
       await saving.catch(() => undefined);
@@ -199,9 +207,20 @@ async function start<D>(
       return pages.backlog.changedBytes;
     },
     room: (bytesMax, added) => pages.backlog.room(bytesMax, added),
-    size: () => sizeOf(directory),
+    size: () => sizeOf(files.place()),
+    place: () => files.place(),
     close: () => (ending ??= end()),
   };
+}
+
+/** Closes `journaled` if this fails. */
+async function holdFiles(directory: string, journaled: JournaledDatabase): Promise<HeldFiles> {
+  try {
+    return new HeldFiles(directory);
+  } catch (error) {
+    await journaled.close();
+    throw error;
+  }
 }
 
 function isMarked(contents: Contents | null, format: string): boolean {
