@@ -5,6 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import type { NodeOptions } from "../config/options.ts";
 import { addressOf } from "../config/urls.ts";
+import { orUnreadable, ownHostFault } from "../security/names.ts";
 import type { TlsFiles } from "../security/tls.ts";
 import { writeWholeText } from "../server/whole-file.ts";
 
@@ -34,6 +35,24 @@ export async function makeCertificate({
   writeWholeText(clientTls.certFile, cert, 0o644);
   writeWholeText(clientTls.keyFile, key, 0o600);
   return true;
+}
+
+/**
+ * A warning if the certificate was made for other hosts than the advertised ones, otherwise null. It is not replaced: clients may
+ * trust only this one, and an operator may have put it there.
+ */
+export function otherHostWarning({
+  clientTls,
+  advertiseClientUrls,
+}: Pick<NodeOptions, "clientTls" | "advertiseClientUrls">): string | null {
+  if (clientTls === null) return null;
+  const { certFile } = clientTls;
+  const fault = orUnreadable(() => ownHostFault({ cert: readFileSync(certFile, "utf8") }, advertiseClientUrls));
+  if (fault === null) return null;
+  return (
+    `--auto-tls keeps its certificate, since clients may trust only that one. It does not fit (${fault}), so clients refuse it there. For a new ` +
+    `one, delete ${certFile} and start again; then give the new file to the clients that trust the old one.`
+  );
 }
 
 /**

@@ -18,7 +18,7 @@ import type { Metrics } from "../telemetry/metrics.ts";
 import { openMonitor } from "../telemetry/monitor.ts";
 import type { Monitor } from "../telemetry/monitor.ts";
 import { apiVersion, version } from "../version.ts";
-import { makeCertificate } from "./auto-tls.ts";
+import { makeCertificate, otherHostWarning } from "./auto-tls.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { endOf } from "../failures.ts";
@@ -46,6 +46,8 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
   const metrics = createMetrics({ version, quotaBytes: options.quotaBytes, detail: options.metrics });
   const telemetry = { log, member: memberEvents(metrics.member, log), api: metrics.api };
   node = await startCompilingLittle(() => startNode(options, telemetry));
+  const otherHost = options.autoTls ? otherHostWarning(options) : null;
+  if (otherHost !== null) log.warn({}, otherHost);
   letHeapGrow();
   letNewSpaceGrow();
   let monitor: Monitor | null = null;

@@ -120,7 +120,7 @@ export function memberFault(socket: Socket, tls: TlsIdentity | null, urls: reado
 }
 
 /** Why others can't connect to this member at its `urls`, which its certificate has to be valid for; null if they can. */
-export function ownHostFault({ cert }: TlsIdentity, urls: readonly string[]): string | null {
+export function ownHostFault({ cert }: Pick<TlsIdentity, "cert">, urls: readonly string[]): string | null {
   const certificate = new X509Certificate(cert);
   const hosts = urls.filter((url) => URL.canParse(url) && new URL(url).protocol === "https:").map(hostOf);
   const others = hosts.filter((host) => !isFor(certificate, host));
