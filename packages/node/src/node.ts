@@ -28,9 +28,9 @@ import type { MemberParts } from "./open-member.ts";
 import { loadProtocol, protocolNames } from "./protocols/load.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
 import { replacing } from "./replacing.ts";
+import { loadAllTls } from "./security/load-all.ts";
 import { watchAllTls } from "./security/renewal.ts";
 import type { Renewal } from "./security/renewal.ts";
-import { loadTls } from "./security/tls.ts";
 import type { TlsIdentity } from "./security/tls.ts";
 import { endNode } from "./end-node.ts";
 import type { NodeEnd } from "./end-node.ts";
@@ -83,14 +83,19 @@ const SLOW_FLUSH_MS = 1_000;
 /**
  * Starts a node.
  *
+ * @param signal ends a start that waits for a pipe with a certificate or a key; it then rejects with the signal's reason
  * @throws BootstrapError, IdentityError, StorageError, TlsError or a listener's error (by rejection): then nothing runs
  */
-export async function startNode(options: NodeOptions, telemetry: Telemetry): Promise<RunningNode> {
+export async function startNode(
+  options: NodeOptions,
+  telemetry: Telemetry,
+  signal?: AbortSignal,
+): Promise<RunningNode> {
   const protocol = await loadProtocol(options.protocol);
   if (protocol === null) {
     throw new BootstrapError(`There is no protocol ${options.protocol}; there is ${protocolNames.join(", ")}.`);
   }
-  return await protocol((runnable) => start(runnable, options, telemetry));
+  return await protocol((runnable) => start(runnable, options, telemetry, signal));
 }
 
 async function firstIdentity(options: NodeOptions, ask: AskCluster): Promise<Identity> {
@@ -107,14 +112,10 @@ async function start<S extends Signature>(
   runnable: Runnable<S>,
   options: NodeOptions,
   telemetry: Telemetry,
+  signal: AbortSignal | undefined,
 ): Promise<RunningNode> {
   const { log } = telemetry;
-  const warn = (message: string): void => {
-    log.warn({}, message);
-  };
-  const now = new Date();
-  const clientTls = options.clientTls === null ? null : await loadTls(options.clientTls, now, warn);
-  const peerTls = options.peerTls === null ? null : await loadTls(options.peerTls, now, warn);
+  const { clientTls, peerTls } = await loadAllTls(options, (message) => log.warn({}, message), signal);
   demandRestored(options.dataDir);
   const known = readIdentity(options.dataDir);
   const ask = (urls: readonly string[], question: Plain) => askAt({ urls, tls: peerTls, log }, question, JOIN_MS);

@@ -1,8 +1,11 @@
 /** Settings with which a member would hang, or fail later without a hint. */
 
+import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { afterAll, expect, test } from "vitest";
+import { writeFile } from "node:fs/promises";
+import { afterAll, describe, expect, test } from "vitest";
 import { EXIT } from "../exit.ts";
+import { makePair } from "../security/fixture.ts";
 import { served, words } from "./testing/member.ts";
 import { Workplace } from "./testing/workplace.ts";
 import type { Running } from "./testing/workplace.ts";
@@ -30,4 +33,32 @@ test("--auto-tls keeps its certificate for a new host, and says how to get anoth
   expect(await logWith("localhost")).not.toContain("clients refuse");
   expect(await logWith("new.example")).toMatch(/"warn".*connect to new\.example.*clients refuse.*delete \S+cert\.pem/);
   expect(certificate()).toBe(pinned);
+});
+
+describe.skipIf(process.platform === "win32")("a named pipe", async () => {
+  const { cert, key } = await makePair();
+  const withPipe = (name: string, ...more: readonly string[]): Promise<readonly string[]> => {
+    execFileSync("mkfifo", ["-m", "600", workplace.path(`${name}.pipe`)]);
+    return words(name, ...more, `${name}.pipe`);
+  };
+  const keyFlag = [...HTTPS, "--cert-file", workplace.write("cert.pem", cert), "--key-file"];
+
+  test("with the key is read when its writer comes", async () => {
+    const member = workplace.start(await withPipe("written", ...keyFlag));
+    await member.says(/written\.pipe is a pipe/);
+    await writeFile(workplace.path("written.pipe"), key);
+    await logOf(member);
+  });
+
+  test("without a writer does not keep a member from stopping", async () => {
+    const member = workplace.start(await withPipe("unwritten", ...keyFlag));
+    await member.says(/"msg":"starting"/);
+    member.child.kill("SIGTERM");
+    expect((await member.ended).code).toBe(EXIT.ok);
+  });
+
+  test("is refused for a recording", async () => {
+    const { code, stderr } = await workplace.quorate(...(await withPipe("recorded", "--record")));
+    expect([code, stderr]).toEqual([EXIT.configuration, expect.stringContaining("recorded.pipe is a pipe")]);
+  });
 });

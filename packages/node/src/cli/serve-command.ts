@@ -7,7 +7,7 @@ import { addressOf, urlOf } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
 import { letHeapGrow, letNewSpaceGrow } from "../memory.ts";
 import { startNode } from "../node.ts";
-import type { RunningNode } from "../node.ts";
+import type { RunningNode, Telemetry } from "../node.ts";
 import { compactedOf, keyCountOf, revisionOf } from "../store/index.ts";
 import { memberEvents } from "../telemetry/events.ts";
 import { healthSourceOf } from "../telemetry/health.ts";
@@ -45,7 +45,8 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
     log.info({ file: options.clientTls?.certFile }, "made a certificate");
   const metrics = createMetrics({ version, quotaBytes: options.quotaBytes, detail: options.metrics });
   const telemetry = { log, member: memberEvents(metrics.member, log), api: metrics.api };
-  node = await startCompilingLittle(() => startNode(options, telemetry));
+  node = await startUnlessStopped(options, telemetry, stop);
+  if (node === null) return EXIT.ok;
   const otherHost = options.autoTls ? otherHostWarning(options) : null;
   if (otherHost !== null) log.warn({}, otherHost);
   letHeapGrow();
@@ -67,6 +68,23 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
       );
       exitAtOnce(EXIT.storage, true);
     }
+  }
+}
+
+/** Null if the member has to stop while its start waits for a pipe. */
+async function startUnlessStopped(
+  options: NodeOptions,
+  telemetry: Telemetry,
+  stop: Promise<string>,
+): Promise<RunningNode | null> {
+  const starting = new AbortController();
+  void stop.then(() => starting.abort());
+  try {
+    return await startCompilingLittle(() => startNode(options, telemetry, starting.signal));
+  } catch (error) {
+    if (!starting.signal.aborted || error !== starting.signal.reason) throw error;
+    telemetry.log.info({ reason: await stop }, "stopped");
+    return null;
   }
 }
 

@@ -1,6 +1,6 @@
 /** The files of a recording: FILE, FILE.1, FILE.2 and so on, in the order of time. None is ever renamed or removed. */
 
-import { closeSync, openSync, readdirSync, readSync } from "node:fs";
+import { closeSync, openSync, readdirSync, readSync, statSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { RECORDING_FORMAT } from "@quorate/core/recording";
 import * as z from "zod";
@@ -78,8 +78,10 @@ function indexesOf(file: string): readonly number[] {
   return indexes.sort((a, b) => b - a);
 }
 
-/** The first line of a file, or null if it is incomplete. */
+/** The first line of a file, or null if it is incomplete. @throws RecordingFileError for a pipe, whose opening would wait */
 function firstLine(path: string): string | null {
+  if (statSync(path).isFIFO())
+    throw new RecordingFileError(`${path} is a pipe, but a recording is a series of files. Give --record a file.`);
   const descriptor = openSync(path, "r");
   try {
     const bytes = Buffer.alloc(HEADER_BYTES);

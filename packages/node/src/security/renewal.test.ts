@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
 import { rmSync, utimesSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -211,4 +212,14 @@ test("a certificate whose names Node can't read is reported, and still renewed",
   await until(() => watched.renewed.length > 0);
   const details = { reason: "the certificate can't be read: Error: Operation failed" };
   expect(watched.warnings.slice(-2)).toMatchObject([{ details }, { details }]);
+});
+
+test.skipIf(process.platform === "win32")("a pipe is not read again, and other files are still renewed", async () => {
+  const both = ca.cert + (await makeCa("Next CA")).cert;
+  const { folder, renewed, warnings } = await watch();
+  rmSync(join(folder, "key.pem"));
+  execFileSync("mkfifo", ["-m", "600", join(folder, "key.pem")]);
+  writeFileSync(join(folder, "ca.pem"), both);
+  await until(() => renewed.length > 0);
+  expect([renewed[0]?.key, renewed[0]?.ca, warnings]).toEqual([pair.key, both, []]);
 });

@@ -92,7 +92,8 @@ export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewe
 
   const look = async (): Promise<void> => {
     try {
-      const texts = await readTls(files);
+      // A pipe has given its content at the start.
+      const texts = await readTls(files, (_file, part) => current[part] ?? "");
       if (!isStopped) take(texts);
     } catch (error) {
       const reason = errorText(error);

@@ -10,6 +10,7 @@ import { createSecureContext, DEFAULT_MIN_VERSION } from "node:tls";
 import type { ConnectionOptions, TlsOptions as NodeTlsOptions } from "node:tls";
 import { errorText } from "@quorate/core/words";
 import { blocksOf, subjectOf, trustedOf } from "./bundle.ts";
+import { readPipe } from "./pipe.ts";
 
 export type TlsFiles = {
   readonly certFile: string;
@@ -56,19 +57,51 @@ export type TlsTexts = Pick<TlsIdentity, "cert" | "key" | "ca" | "crl"> & {
 /**
  * Reads the files, and checks that they fit together and are valid at `now`.
  *
- * @throws TlsError (by rejection) if not
+ * @param signal ends the wait for the writer of a pipe
+ * @throws TlsError (by rejection) if not; or the reason of `signal`
  */
-export async function loadTls(files: TlsFiles, now: Date, warn: (message: string) => void): Promise<TlsIdentity> {
-  return identityOf(files, await readTls(files), now, warn);
+export async function loadTls(
+  files: TlsFiles,
+  now: Date,
+  warn: (message: string) => void,
+  signal?: AbortSignal,
+): Promise<TlsIdentity> {
+  const readStream: ReadStream = async (file, part, isPipe) => {
+    if (!isPipe) return await readFile(file, "utf8");
+    warn(
+      `The ${PART_NAMES[part]} ${file} is a pipe: the start waits for its writer, and it is not read again for a renewal.`,
+    );
+    return await readPipe(file, signal);
+  };
+  const texts = await readTls(files, readStream).catch((error: unknown) => {
+    signal?.throwIfAborted();
+    throw error;
+  });
+  return identityOf(files, texts, now, warn);
 }
 
+type Part = "cert" | "key" | "ca" | "crl";
+
+const PART_NAMES: Readonly<Record<Part, string>> = {
+  cert: "certificate",
+  key: "key",
+  ca: "trusted CA",
+  crl: "list of revoked certificates",
+};
+
+/** Gives the text for a pipe or a terminal, where a read may wait for ever. */
+type ReadStream = (file: string, part: Part, isPipe: boolean) => Promise<string> | string;
+
 /** @throws TlsError (by rejection) if a file can't be read, or is not in PEM */
-export async function readTls({ certFile, keyFile, trustedCaFile, crlFile }: TlsFiles): Promise<TlsTexts> {
+export async function readTls(
+  { certFile, keyFile, trustedCaFile, crlFile }: TlsFiles,
+  readStream: ReadStream,
+): Promise<TlsTexts> {
   return {
-    cert: await readPem(certFile, "certificate"),
-    key: await readPem(keyFile, "key"),
-    ca: trustedCaFile === null ? null : await readPem(trustedCaFile, "trusted CA"),
-    crl: crlFile === undefined || crlFile === null ? null : await readPem(crlFile, "list of revoked certificates"),
+    cert: await readPem(certFile, "cert", readStream),
+    key: await readPem(keyFile, "key", readStream),
+    ca: trustedCaFile === null ? null : await readPem(trustedCaFile, "ca", readStream),
+    crl: crlFile === undefined || crlFile === null ? null : await readPem(crlFile, "crl", readStream),
     keyMode: (await stat(keyFile)).mode & 0o777,
   };
 }
@@ -135,10 +168,13 @@ function checkTrustedCa(file: string, pem: string, now: Date, warn: (message: st
   }
 }
 
-async function readPem(file: string, what: string): Promise<string> {
+async function readPem(file: string, part: Part, readStream: ReadStream): Promise<string> {
+  const what = PART_NAMES[part];
   let text: string;
   try {
-    text = await readFile(file, "utf8");
+    const found = await stat(file);
+    const isStream = found.isFIFO() || found.isCharacterDevice();
+    text = await (isStream ? readStream(file, part, found.isFIFO()) : readFile(file, "utf8"));
   } catch (error) {
     throw new TlsError(`The ${what} ${file} can't be read: ${errorText(error)}.`);
   }
