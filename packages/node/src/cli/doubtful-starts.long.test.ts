@@ -62,3 +62,13 @@ describe.skipIf(process.platform === "win32")("a named pipe", async () => {
     expect([code, stderr]).toEqual([EXIT.configuration, expect.stringContaining("recorded.pipe is a pipe")]);
   });
 });
+
+test("etcd's names in Node's list of ciphers are reported with the right ones", async () => {
+  const base = await words("ciphers", "--auto-tls", ...HTTPS);
+  const start = (list: string) => workplace.start(base, { NODE_OPTIONS: `--tls-cipher-list=${list}` });
+  const [etcds, right] = ["TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256", "ECDHE-ECDSA-AES128-GCM-SHA256"];
+  expect(await logOf(start(etcds))).toMatch(new RegExp(`"warn".*${etcds}.*${right}`));
+  expect(await logOf(start(right))).not.toContain("--tls-cipher-list");
+  const { code, stderr } = await start(`${etcds},${etcds}`).ended;
+  expect([code, stderr]).toEqual([EXIT.configuration, expect.stringMatching(/^quorate: .*--tls-cipher-list.*colons/m)]);
+});

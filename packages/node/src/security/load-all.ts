@@ -1,3 +1,4 @@
+import { cipherListFault } from "./ciphers.ts";
 import { loadTls } from "./tls.ts";
 import type { TlsFiles, TlsIdentity } from "./tls.ts";
 
@@ -9,6 +10,8 @@ export async function loadAllTls(
   warn: (message: string) => void,
   signal?: AbortSignal,
 ): Promise<Uses<TlsIdentity>> {
+  const fault = (clientTls ?? peerTls) === null ? null : cipherListFault();
+  if (fault !== null) warn(fault);
   const now = new Date();
   return {
     clientTls: clientTls === null ? null : await loadTls(clientTls, now, warn, signal),

@@ -10,6 +10,7 @@ import { createSecureContext, DEFAULT_MIN_VERSION } from "node:tls";
 import type { ConnectionOptions, TlsOptions as NodeTlsOptions } from "node:tls";
 import { errorText } from "@quorate/core/words";
 import { blocksOf, subjectOf, trustedOf } from "./bundle.ts";
+import { cipherListFault } from "./ciphers.ts";
 import { readPipe } from "./pipe.ts";
 
 export type TlsFiles = {
@@ -147,6 +148,8 @@ export function identityOf(
   try {
     createSecureContext(contextOf(tls));
   } catch (error) {
+    if (error instanceof Error && "code" in error && error.code === "ERR_SSL_NO_CIPHER_MATCH")
+      throw new TlsError(cipherListFault() ?? "Node's --tls-cipher-list names no cipher that OpenSSL has.");
     throw new TlsError(
       `${[certFile, keyFile, trustedCaFile, crlFile].filter(Boolean).join(", ")}: ${errorText(error)}.`,
     );
