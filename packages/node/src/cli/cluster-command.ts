@@ -7,6 +7,7 @@ import { LocalMember, memberEnvironment } from "./local-member.ts";
 import type { LocalMemberPlan, LocalUrls } from "./local-member.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import { ignoredVariables } from "./ignored-variables.ts";
 import { compareWithData } from "./known-cluster.ts";
 import { quoted } from "./next-command.ts";
 import type { ServeWords } from "./serve-flags.ts";
@@ -36,7 +37,11 @@ export async function clusterCommand(
 ): Promise<ExitCode> {
   const plans = plansOf(options);
   // A wrong flag is reported before any folder or process is made.
-  for (const { words } of plans) checkFlags(readFlags(words.slice(1)));
+  const warnings = plans.flatMap(({ words }) => [
+    ...checkFlags(readFlags(words.slice(1))),
+    ...ignoredVariables(words, options.dataDir, process.env),
+  ]);
+  for (const warning of new Set(warnings)) process.stderr.write(`${warning}\n`);
   try {
     makeFolder(options.dataDir, 0o700);
   } catch (error) {
@@ -63,8 +68,10 @@ export async function clusterCommand(
   }
 }
 
-function checkFlags(words: ServeWords): void {
-  if (serveOptions(words, memberEnvironment()).options.listenMetricsUrls.length > 0) return;
+/** Returns the member's warnings, since its log is usually not shown. */
+function checkFlags(words: ServeWords): readonly string[] {
+  const { options, warnings } = serveOptions(words, memberEnvironment());
+  if (options.listenMetricsUrls.length > 0) return warnings;
   throw new UserError(
     EXIT.configuration,
     "--listen-metrics-urls is none, but quorate cluster asks there whether a member serves. Give a URL, or leave the flag out.",

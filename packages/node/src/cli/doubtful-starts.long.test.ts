@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { afterAll, describe, expect, test } from "vitest";
 import { EXIT } from "../exit.ts";
+import { freePorts } from "../free-ports.ts";
 import { makePair } from "../security/fixture.ts";
 import { served, words } from "./testing/member.ts";
 import { Workplace } from "./testing/workplace.ts";
@@ -71,4 +72,25 @@ test("etcd's names in Node's list of ciphers are reported with the right ones", 
   expect(await logOf(start(right))).not.toContain("--tls-cipher-list");
   const { code, stderr } = await start(`${etcds},${etcds}`).ended;
   expect([code, stderr]).toEqual([EXIT.configuration, expect.stringMatching(/^quorate: .*--tls-cipher-list.*colons/m)]);
+});
+
+test("an empty --log-outputs gets a warning on standard error", async () => {
+  const member = workplace.start(await words("silent", "--log-outputs", ""));
+  await member.says(/"warn".*--log-outputs is empty/);
+  member.child.kill("SIGKILL");
+  await member.ended;
+});
+
+test("quorate cluster names the variables that it ignores, each once", async () => {
+  const [base = 0] = await freePorts(13);
+  const environment = { QUORATE_DATA_DIR: "mine", QUORATE_CONFIG_FILE: "a.yaml", QUORATE_LOG_LEVL: "warn" };
+  const heeded = { QUORATE_SNAPSHOT_COUNT: "1000", QUORATE_NAME: "" };
+  const flags = ["--size", "2", "--base-port", String(base)];
+  const cluster = workplace.start(["cluster", ...flags], { ...environment, ...heeded });
+  await cluster.says(/Ctrl-C stops/);
+  cluster.child.kill("SIGTERM");
+  const { code, stderr } = await cluster.ended;
+  expect(code).toBe(EXIT.ok);
+  expect(stderr.match(/(?<=The variable )\w+/g)?.sort()).toEqual(Object.keys(environment).sort());
+  expect(stderr).toMatch(/QUORATE_DATA_DIR.*quorate-cluster.*--data-dir/);
 });

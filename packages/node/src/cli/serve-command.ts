@@ -89,6 +89,12 @@ async function startUnlessStopped(
 }
 
 function logOf({ logLevel, logOutputs, name }: NodeOptions): NodeLog {
+  // Usually from a shell's variable that is not set.
+  if (logOutputs.length === 0) {
+    const warning =
+      "--log-outputs is empty, so nothing more is logged, not even errors. Give stderr, stdout or a file.";
+    createLogger({ level: "warn", outputs: ["stderr"], member: name }).warn({}, warning);
+  }
   try {
     return createLogger({ level: logLevel, outputs: logOutputs, member: name });
   } catch (error) {
