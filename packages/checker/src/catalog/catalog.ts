@@ -13,7 +13,7 @@ import { readJsonText } from "../json-file.ts";
 import { commandLine } from "../report/command-line.ts";
 import { didYouMean } from "@quorate/core/words";
 import { explainManifestError } from "./explain.ts";
-import { misnamedIn, scriptIn } from "./misnamed-files.ts";
+import { misnamedIn, scriptIn, scriptNames } from "./misnamed-files.ts";
 import { isFolder } from "./files.ts";
 import { hintOnOwnSpecs, installedSpecs, OWN_SPECS } from "./installed-specs.ts";
 
@@ -177,7 +177,8 @@ export function isScript(file: string): boolean {
 function fileAt(path: string): SpecFiles {
   const place = resolve(path);
   if (!existsSync(place)) {
-    const hint = existsSync(`${place}.ts`) ? ` Did you mean ${path}.ts?` : "";
+    const meant = scriptNames(path).find((script) => existsSync(script));
+    const hint = meant === undefined ? "" : ` Did you mean ${meant}?`;
     throw new UserError(EXIT.load, `There is no ${isScript(path) ? "file" : "folder"} ${path}.${hint}`);
   }
   if (isScript(path)) return filesOf(path, place);

@@ -1,9 +1,9 @@
-/** Finds the protocols to compare: the files `comparison.ts` below the folder of specs. */
+/** Finds the protocols to compare: the files `comparison.ts` below the folder of specs, or the same in JavaScript. */
 
 import { EXIT, UserError } from "../exit.ts";
 import type { Comparison } from "../comparison/comparison-spec.ts";
-import { filesNamed } from "./files.ts";
-import { importDefault } from "./load.ts";
+import { exportsOf } from "./exported.ts";
+import { scriptsNamed } from "./files.ts";
 import { hintOnOwnSpecs } from "./installed-specs.ts";
 
 /**
@@ -12,8 +12,8 @@ import { hintOnOwnSpecs } from "./installed-specs.ts";
  * @throws UserError if there are none, or a file has another content
  */
 export async function findComparisons(root: string): Promise<readonly Comparison[]> {
-  const found: Comparison[] = [];
-  for (const file of filesNamed(root, ["comparison.ts"])) found.push(asComparison(file, await importDefault(file)));
+  const exported = await exportsOf(scriptsNamed(root, "comparison"), "comparison");
+  const found = exported.map(({ file, value }) => asComparison(file, value));
   if (found.length > 0) return found.sort((a, b) => (a.protocol < b.protocol ? -1 : 1));
   throw new UserError(
     EXIT.load,

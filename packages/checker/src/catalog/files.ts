@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { EXIT, UserError } from "../exit.ts";
+import { scriptIn, scriptNames } from "./misnamed-files.ts";
 
 /**
  * The files with one of these names below the folder of specs, in the order of their paths.
@@ -15,6 +16,13 @@ export function filesNamed(root: string, names: readonly string[]): readonly str
     if (entry.isDirectory()) return filesNamed(join(root, entry.name), names);
     return names.includes(entry.name) ? [join(root, entry.name)] : [];
   });
+}
+
+/** The same for scripts named `stem`, with any extension that a spec can have, and one in each folder: see `scriptIn`. */
+export function scriptsNamed(root: string, stem: string): readonly string[] {
+  return filesNamed(root, scriptNames(stem)).filter(
+    (file) => basename(file) === scriptIn(readdirSync(dirname(file)), stem),
+  );
 }
 
 export function isFolder(path: string): boolean {

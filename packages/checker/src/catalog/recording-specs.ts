@@ -1,9 +1,12 @@
-/** Finds the specs for recordings of running nodes: the files `recording.ts`, formerly `trace.ts`, below the folder of specs. */
+/**
+ * Finds the specs for recordings of running nodes: the files `recording.ts` below the folder of specs, or the same in JavaScript. Their
+ * former name is `trace.ts`.
+ */
 
 import { EXIT, UserError } from "../exit.ts";
 import type { RecordingSpec } from "../recording/recording-spec.ts";
-import { filesNamed } from "./files.ts";
-import { importDefault } from "./load.ts";
+import { exportsOf } from "./exported.ts";
+import { filesNamed, scriptsNamed } from "./files.ts";
 import { hintOnOwnSpecs } from "./installed-specs.ts";
 
 /**
@@ -12,9 +15,11 @@ import { hintOnOwnSpecs } from "./installed-specs.ts";
  * @throws UserError if there is none, or more than one
  */
 export async function findRecordingSpec(root: string, protocol: string): Promise<RecordingSpec> {
-  const found: { readonly file: string; readonly spec: RecordingSpec }[] = [];
-  for (const file of filesNamed(root, ["recording.ts", "trace.ts"]))
-    found.push({ file, spec: asRecordingSpec(file, await importDefault(file)) });
+  const exported = await exportsOf(
+    [...scriptsNamed(root, "recording"), ...filesNamed(root, ["trace.ts"])],
+    "recording",
+  );
+  const found = exported.map(({ file, value }) => ({ file, spec: asRecordingSpec(file, value) }));
   const fitting = found.filter(({ spec }) => spec.protocol.name === protocol);
   const [first, second] = fitting;
   if (first === undefined) {
