@@ -1,4 +1,5 @@
 import { symlinkSync } from "node:fs";
+import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
@@ -110,4 +111,25 @@ test("the gate, merge and JUnit say which runs were not judged", async () => {
   expect(await workplace.check("--specs", "bounded", "--results", "out/bounded.json")).toMatchObject(noted);
   expect(await workplace.check("merge", "out/bounded.json", "--junit", "out/bounded.xml")).toMatchObject(noted);
   expect(workplace.read("out/bounded.xml")).toContain(`<system-out>${note}</system-out>`);
+});
+
+test("init in a subfolder adds to the specs of its project, and not to those of another", async () => {
+  await workplace.check("init", "first", "--specs", "project/specs");
+  workplace.write("project/src/deep/code.ts", "");
+  workplace.write("project/other/package.json", "{}");
+  expect(await workplace.checkIn("project/src/deep", ["init", "second"])).toMatchObject({ code: 0 });
+  expect(workplace.read("project/specs/second/spec.ts")).toContain("export default");
+  await workplace.checkIn("project/other", ["init", "third"]);
+  expect(workplace.read("project/other/specs/third/spec.ts")).toContain("export default");
+});
+
+test("a spec that adds a listener can have many mutants without a warning", async () => {
+  await workplace.check("init", "listens", "--specs", "listening");
+  const [spec, list] = ["listening/listens/spec.ts", "listening/listens/mutants.ts"];
+  workplace.write(spec, `${workplace.read(spec)}\nprocess.on("exit", () => {});`);
+  // One of the threads gets more than Node's limit of ten.
+  const many = `mutants(Array.from({ length: ${11 * availableParallelism()} }, (_, n) => ({ ...bugs[0], id: "m" + n })))`;
+  workplace.write(list, workplace.read(list).replace("export default bugs", `export default ${many}`));
+  const { code, stderr } = await workplace.check("mutants", "--specs", "listening");
+  expect([code, stderr]).toEqual([0, expect.not.stringContaining("MaxListeners")]);
 });

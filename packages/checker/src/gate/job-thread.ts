@@ -1,5 +1,6 @@
 /** A thread of the pool. It does the jobs that it receives, one at a time. */
 
+import { setMaxListeners } from "node:events";
 import { parentPort } from "node:worker_threads";
 import { Linker } from "../mutants/linker.ts";
 import type { Progress } from "../run.ts";
@@ -10,6 +11,8 @@ import type { ThreadMessage, ThreadTask } from "./pool.ts";
 import { failureOf, forbidExit, sendable } from "../workers/thread.ts";
 
 forbidExit();
+// Each mutant evaluates modules again, and these may add listeners each time. Node would take that for a leak.
+setMaxListeners(0);
 
 let enginesFor: ReturnType<typeof engineSupply> | null = null;
 
