@@ -154,6 +154,31 @@ test("a new process finds what a refinement reads in each waiting state, not onl
   for (const states of [1, 2, 3, 100]) expect(inPieces(subject, states).ending).toEqual(ending);
 });
 
+test("a new process reads each waiting state, even if the first one depends on histories alone", () => {
+  const subject = countingCluster({
+    ...TWO_OF_THREE_STOP,
+    observers: {
+      firstLost: { initial: null, observe: (lost, { type, node }) => lost ?? (type === "crash" ? node : null) },
+    },
+    refines: {
+      // It reads a only if b has stopped first, and then a must not stop.
+      order: {
+        model: model(
+          { n: value(0) },
+          { actions: (action) => ({ stop: action(({ n }) => (n === 0 ? [{ n: 1 }, { n: 2 }] : undefined)) }) },
+        ),
+        as: (state) => {
+          if (state.history["firstLost"] !== "b") return { n: 0 };
+          return { n: state.node(nodeId("a")).up ? 1 : 2 };
+        },
+      },
+    },
+  });
+  const { ending } = inOne(subject);
+  expect(ending).toMatchObject({ type: "violated", kind: "refines" });
+  for (const states of [1, 2, 3, 100]) expect(inPieces(subject, states).ending).toEqual(ending);
+});
+
 const countsOf = ({ distinct, generated, depth, properties }: RunResult) => ({
   distinct,
   generated,
