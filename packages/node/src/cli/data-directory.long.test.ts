@@ -12,11 +12,10 @@ import { Workplace } from "./testing/workplace.ts";
 const workplace = new Workplace();
 afterAll(() => workplace.remove());
 
-test("a member ends if its data directory is deleted", async () => {
+test("a member ends if its database is deleted", async () => {
   const member = workplace.start(await words("deleted"));
   await served(member);
-  // The member may be writing a file there.
-  rmSync(workplace.path("deleted"), { recursive: true, maxRetries: 10 });
+  rmSync(workplace.path("deleted/data.mdb"));
   const { code, stderr } = await member.ended;
   expect([code, stderr]).toEqual([EXIT.storage, expect.stringMatching(/"fatal".*deleted\S+ was deleted/)]);
 });

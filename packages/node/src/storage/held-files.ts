@@ -66,7 +66,7 @@ export class HeldFiles {
       if (error === null) this.watch(onLost);
       else onLost(error);
     };
-    this.#timer = setTimeout(() => (this.#looking = look()), EVERY_MS).unref();
+    this.#timer = setTimeout(() => void (this.#looking = look()), EVERY_MS).unref();
   }
 
   /** Null if no file is known to be lost. A directory that was renamed with its files has lost none. Never rejects. */
