@@ -9,21 +9,20 @@ const WATCHED_EVERY = 16 * TWICE_EVERY;
 const PATHS_MAX = 256;
 const FURTHER = "";
 
+/** The same for calls that probably ran the same lines. */
+export type CallPath = string | number;
+
 export class CallSample {
   #calls = 0;
   /** The number of calls by path. */
-  readonly #paths = new Map<string, number>();
+  readonly #paths = new Map<CallPath, number>();
   /** Whether the last call is made a second time, with copies. */
   isTwice = false;
   /** Whether it is made a third time, to notice missing fields. */
   isWatched = false;
 
-  /**
-   * Counts a call.
-   *
-   * @param path the same for calls that probably ran the same lines. Some lines first run deep in a search
-   */
-  count(path: string): void {
+  /** Counts a call by its path, since some lines first run deep in a search. */
+  count(path: CallPath): void {
     const key = this.#paths.size < PATHS_MAX || this.#paths.has(path) ? path : FURTHER;
     const before = this.#paths.get(key) ?? 0;
     this.#paths.set(key, before + 1);

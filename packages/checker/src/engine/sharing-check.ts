@@ -4,6 +4,7 @@
  */
 
 import { returnsWithin } from "../call-timeout.ts";
+import type { CallPath } from "./call-sample.ts";
 
 /** A time limit takes a thread, so only the first so many calls of each path have one. After a later one that hangs, `run` begins again. */
 const LIMITED_FIRST = 4;
@@ -13,14 +14,13 @@ const LIMIT = { ms: 1_000, times: 10 };
 
 export class SharingCheck {
   /** The number of checks by path. */
-  readonly #paths = new Map<string, number>();
+  readonly #paths = new Map<CallPath, number>();
 
   /**
-   * @param path the same for calls that probably ran the same lines
    * @param usualMs the time of the call with shared records
    * @param isSame makes the other call, and compares the results
    */
-  differs(path: string, usualMs: number, isSame: () => boolean): boolean {
+  differs(path: CallPath, usualMs: number, isSame: () => boolean): boolean {
     const before = this.#paths.get(path) ?? 0;
     this.#paths.set(path, before + 1);
     // It stays so unless the call returns.

@@ -6,6 +6,7 @@ import type { MissingFields } from "../values/missing-fields.ts";
 import { attempt, firstDifference, ImpureError, noteCall, ON_IDENTITY, ON_ORDER, Restart } from "../values/purity.ts";
 import { callAgain, differenceText } from "../values/second-call.ts";
 import { CallSample } from "./call-sample.ts";
+import type { CallPath } from "./call-sample.ts";
 import type { EqualPlaces } from "./equal-places.ts";
 import { ABSENT } from "./pair-map.ts";
 import { OrderError, ReadTree } from "./read-tree.ts";
@@ -121,7 +122,7 @@ export class Tracked<R, Kept = R> {
         this.#lastParts = 0;
         for (const { read } of first.log) this.#lastParts |= read.part;
         this.#parts |= this.#lastParts;
-        const path = `${this.#lastParts} ${first.log.length} ${formOf(first.result)}`;
+        const path = pathOf(first, this.#lastParts);
         this.#sample.count(path);
         if (this.#sample.isTwice) this.#compare(first);
         if (this.#sample.isWatched && this.#recorder.isWorthWatching) this.#watch();
@@ -157,7 +158,7 @@ export class Tracked<R, Kept = R> {
   }
 
   /** Calls the function again, with an object for each place. */
-  #checkSharing(notes: MissingFields, first: Call<R>, path: string, usualMs: number): void {
+  #checkSharing(notes: MissingFields, first: Call<R>, path: CallPath, usualMs: number): void {
     // A search by several threads fails with this name if the call never returns.
     noteCall(`${this.name}, in an extra call in which equal records at two places are not ===,`);
     const separated = (): R => this.#recorder.record(this.name, this.#call, null, "kept", "separated").result;
@@ -278,9 +279,14 @@ class LogGuide implements Guide {
   }
 }
 
-/** What tells the branches of a function apart in its result: true or false, or the variables that an action changes. */
-function formOf(result: unknown): string {
-  if (!Array.isArray(result)) return result === true ? "true" : "";
+/** What tells the branches of a function apart: its reads, and true or false, or the variables that an action changes. */
+function pathOf({ result, log }: Call<unknown>, parts: number): CallPath {
+  if (Array.isArray(result)) return `${parts} ${log.length} ${formOf(result)}`;
+  // A text would take longer than many properties do.
+  return (log.length * 2 + (result === true ? 1 : 0)) * 2 ** 32 + parts;
+}
+
+function formOf(result: readonly unknown[]): string {
   const forms = result.map((way: unknown) => (typeof way === "object" && way !== null ? Object.keys(way).join() : ""));
   return forms.length === 1 ? (forms[0] as string) : [...new Set(forms)].join(" ");
 }
