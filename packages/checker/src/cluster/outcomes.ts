@@ -69,8 +69,8 @@ export class Outcomes {
 
   readonly #contexts: readonly NodeContext[];
   readonly #nodes: ReadonlyMap<string, number>;
-  /** By node: (local state, message or other happening) to outcome, see `keyOf`. */
-  readonly #known: readonly RowMap[];
+  /** (A node's local state, message or other happening) to outcome, see `rowOf` and `keyOf`. */
+  readonly #known = new RowMap();
   /** By node: how many messages to it there are. */
   readonly #received: number[];
   readonly #receipts: number[] = [];
@@ -121,7 +121,6 @@ export class Outcomes {
     });
     this.#nodes = new Map(entries.map(([id], index) => [id, index]));
     this.locals = entries.map(([id]) => new Table(`node ${id}`, hasher));
-    this.#known = entries.map(() => new RowMap());
     this.#received = entries.map(() => 0);
   }
 
@@ -167,15 +166,18 @@ export class Outcomes {
    * @param what a message by its id, or any other happening by the complement of its id
    */
   recall(node: number, local: number, what: number): number {
-    return (this.#known[node] as RowMap).get(local, keyOf(what));
+    return this.#known.get(this.rowOf(node, local), keyOf(what));
   }
 
   #outcomeOf(node: number, local: number, what: number): number {
     const known = this.recall(node, local, what);
-    if (known !== ABSENT) return known;
+    return known === ABSENT ? this.#learn(node, local, what) : known;
+  }
+
+  #learn(node: number, local: number, what: number): number {
     const happening = what >= 0 ? this.receiptOf(what) : ~what;
     const outcome = this.#compute(node, local, what, this.happenings.value(happening));
-    (this.#known[node] as RowMap).add(local, keyOf(what), outcome);
+    this.#known.add(this.rowOf(node, local), keyOf(what), outcome);
     if (what >= 0 && outcome === NOTHING_HAPPENS)
       this.ignored.add(this.rowOf(node, local), this.columns[what] as number);
     return outcome;
@@ -328,9 +330,12 @@ export class Outcomes {
   }
 }
 
-/** One key for messages and other happenings, see `recall`: an even one for messages, an odd one for the others. */
+/**
+ * One key for messages and other happenings, see `recall`. The low bits decide the place in a row, so messages count up from its
+ * first place, and the others down from its last.
+ */
 function keyOf(what: number): number {
-  return (what << 1) ^ (what >> 31);
+  return what & (2 ** 30 - 1);
 }
 
 /** Freezes an event. Its parts are frozen already: they are interned, or were checked when a step returned them. */
