@@ -3,6 +3,7 @@
  * fingerprint and words. This is the hot path of every cluster.
  */
 
+import { copyWords } from "../engine/copy-words.ts";
 import type { FingerprintedCursor, Sink } from "../engine/system.ts";
 import type { Table } from "../engine/table.ts";
 import { NO_ENVELOPE } from "./bag.ts";
@@ -146,7 +147,7 @@ export class SuccessorWriter {
     if (this.#links !== null || this.#isSet) {
       lo = (lo + (records[record + LOCAL_LO] as number)) | 0;
       hi = (hi + (records[record + LOCAL_HI] as number)) | 0;
-      this.#writeSlots(sink, node, outcome, conditions, client, count);
+      this.#writeSlots(sink, layout.slots, node, outcome, conditions, client, count);
       if (this.#links === null) {
         sleepers.wakeAll();
         return this.#writeSet(sink, outcome, place, lo, hi, action, detail);
@@ -157,7 +158,7 @@ export class SuccessorWriter {
       if (!this.isSuspect && sink.isKnown(lo, hi, action)) return true;
       if (wakesAll) sleepers.wakeAll();
       else sleepers.follow(node, what, outcome, conditions);
-      return sink.emit(layout.slots, lo, hi, sleepers.after, action, detail) && this.#isTested;
+      return sink.emit(layout.slots, lo, hi, sleepers.after, action, detail) && this.#isTested();
     }
 
     lo = (lo + (records[record + LO] as number)) | 0;
@@ -168,19 +169,28 @@ export class SuccessorWriter {
       hi = (hi - (this.#outcomes.envelopes.hi[taken] as number)) | 0;
     }
     if (!this.isSuspect && sink.isKnown(lo, hi, action)) return true;
-    this.#writeSlots(sink, node, outcome, conditions, client, count);
+    this.#writeSlots(sink, place === NONE ? from.length : place, node, outcome, conditions, client, count);
     if (wakesAll) sleepers.wakeAll();
     else sleepers.follow(node, what, outcome, conditions);
     const length = this.#writeBag(sink, record, place);
-    return sink.emit(length, lo, hi, sleepers.after, action, detail) && this.#isTested;
+    return sink.emit(length, lo, hi, sleepers.after, action, detail) && this.#isTested();
   }
 
   /** Whether the last step need not be tested in other states. */
-  get #isTested(): boolean {
+  #isTested(): boolean {
     return !this.isSuspect || (!this.isNodeStepBroken && this.refined?.isPossible === true);
   }
 
-  #writeSlots(sink: Sink, node: number, outcome: number, conditions: number, client: number, count: number): void {
+  /** @param kept so many words are copied: the slots, and messages that keep their places */
+  #writeSlots(
+    sink: Sink,
+    kept: number,
+    node: number,
+    outcome: number,
+    conditions: number,
+    client: number,
+    count: number,
+  ): void {
     const { words, at, length } = this.#from;
     const { records } = this.#outcomes;
     const record = outcome * RECORD;
@@ -189,53 +199,45 @@ export class SuccessorWriter {
     const next = sink.words;
     const to = sink.at;
     const layout = this.#layout;
-    for (let slot = 0; slot < layout.slots; slot++) next[to + slot] = words[at + slot] as number;
+    copyWords(words, at, at + kept, next, to);
     next[to + layout.conditionsAt] = conditions;
     if (client !== NONE) next[to + layout.clientAt + client] = count;
     if (outcome <= NOTHING_HAPPENS) return;
     next[to + node] = records[record + NEXT] as number;
+    const after = this.sleepers.after.histories;
+    if (after === this.#from.notes.histories) return;
     const { count: observers, words: histories } = this.#histories;
-    const historiesAt = this.sleepers.after.histories * observers;
-    for (let index = 0; index < observers; index++) {
-      next[to + layout.historyAt + index] = histories[historiesAt + index] as number;
-    }
+    copyWords(histories, after * observers, (after + 1) * observers, next, to + layout.historyAt);
   }
 
   /**
-   * Writes the bag in ascending order: the old one without the message at `place`, merged with the sent messages. Moves the
-   * places of sleeping deliveries along.
+   * Completes the bag, which is written up to `place`: leaves out the message there, and puts the sent ones in ascending order. Moves
+   * the places of sleeping deliveries along.
    *
    * @returns the successor's length
    */
   #writeBag(sink: Sink, record: number, place: number): number {
     const { words, at, length } = this.#from;
     const { slots } = this.#layout;
-    const next = sink.words;
-    const bagAt = sink.at + slots;
+    const { words: next, at: to } = sink;
     const { records, ascendingSends: sends } = this.#outcomes;
-    if (place !== NONE) this.sleepers.takeOut(place - slots);
-    const taken = at + place;
-    const bagEnd = at + length;
-    let end = bagAt;
-    let index = at + slots;
+    const bagAt = to + slots;
+    let end = to + length;
+    if (place !== NONE) {
+      copyWords(words, at + place + 1, at + length, next, to + place);
+      this.sleepers.takeOut(place - slots);
+      end--;
+    }
     const sendsEnd = records[record + SENDS_TO] as number;
     for (let sent = records[record + SENDS_FROM] as number; sent < sendsEnd; sent++) {
       const envelope = sends[sent] as number;
-      for (; index < bagEnd; index++) {
-        const kept = words[index] as number;
-        if (kept > envelope) break;
-        next[end] = kept;
-        // The message that leaves is overwritten by the next one.
-        if (index !== taken) end++;
-      }
-      this.sleepers.putIn(end - bagAt);
-      next[end++] = envelope;
+      // Later messages mostly have greater ids, so few have to move.
+      let free = end++;
+      for (; free > bagAt && (next[free - 1] as number) > envelope; free--) next[free] = next[free - 1] as number;
+      next[free] = envelope;
+      this.sleepers.putIn(free - bagAt);
     }
-    for (; index < bagEnd; index++) {
-      next[end] = words[index] as number;
-      if (index !== taken) end++;
-    }
-    return end - sink.at;
+    return end - to;
   }
 
   /** Writes the bag if the network is a set. */

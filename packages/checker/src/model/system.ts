@@ -1,6 +1,7 @@
 /** A model in the engine's form. */
 
 import type { Plain } from "@quorate/core";
+import { copyWords } from "../engine/copy-words.ts";
 import { emptyCursor } from "../engine/system.ts";
 import type { Cursor } from "../engine/frontier.ts";
 import { NO_NOTES } from "../engine/notes.ts";
@@ -344,8 +345,10 @@ export class ModelSystem implements System {
     sink.reserve(length + added.length);
     const next = sink.words;
     const to = sink.at;
-    for (let slot = 0; slot < bagAt; slot++) next[to + slot] = words[at + slot] as number;
+    const keepsBag = added.length === 0 && removed.length === 0;
+    copyWords(words, at, at + (keepsBag ? length : bagAt), next, to);
     for (let index = 0; index < slots.length; index++) next[to + (slots[index] as number)] = ids[index] as number;
+    if (keepsBag) return length;
 
     // Keeps the elements in ascending order: the old ones without the removed, merged with the added.
     let end = to + bagAt;
