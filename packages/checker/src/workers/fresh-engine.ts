@@ -7,7 +7,6 @@
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
-import { setFlagsFromString } from "node:v8";
 import { Script } from "node:vm";
 import { importing } from "../catalog/importing.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -16,6 +15,7 @@ import type { Expectation } from "../manifest.ts";
 import type { Model } from "../model/model.ts";
 import type * as runner from "../run.ts";
 import { moduleAt } from "./thread.ts";
+import { setUpForSearches } from "./v8-settings.ts";
 
 /** The functions of src/run.ts that run a spec. */
 export type Engine = Pick<typeof runner, "run" | "SubjectError">;
@@ -39,23 +39,9 @@ export function isWorthAnEngine(expect: Partial<Expectation> | null): boolean {
   return (expect?.generated ?? 0) >= LARGE;
 }
 
-/**
- * The factor by which the space for young objects grows; V8's default is 2. An engine allocates nearly everything in its first
- * half second, and V8 would collect garbage some twenty times in it.
- */
-const YOUNG_GROWTH = 8;
-
-/**
- * How much a function has to run before V8 optimizes it, in bytes of its bytecode; the default is 67,584. Most models of the gate
- * end soon, and V8 spent about a tenth of all processor time on code that was hardly used. From version 12 on V8 has no such
- * setting, and a faster compiler for the beginning.
- */
-const OPTIMIZED_AFTER = 500_000;
-const HAS_BUDGET = Number.parseInt(process.versions.v8, 10) < 12;
-
-/** Makes engines that share no compiled code. */
+/** Makes engines that share no compiled code, for one search at a time. */
 export async function engineMaker(): Promise<() => Engine> {
-  return engineMakerOf(await engineSource());
+  return engineMakerOf(await engineSource(), 1);
 }
 
 /** Gives each large run an unused engine. All others of a kind share one: V8 compiles it sooner that way. */
@@ -91,9 +77,9 @@ async function bundledEngine(): Promise<string> {
   return `(function (require, module) {${bundle.outputFiles[0]?.text ?? ""}\n})`;
 }
 
-export function engineMakerOf(source: string): () => Engine {
-  setFlagsFromString(`--semi-space-growth-factor=${YOUNG_GROWTH}`);
-  if (HAS_BUDGET) setFlagsFromString(`--interrupt-budget=${OPTIMIZED_AFTER}`);
+/** @param searches how many run at the same time; by default, enough for all processors */
+export function engineMakerOf(source: string, searches: number = Number.POSITIVE_INFINITY): () => Engine {
+  setUpForSearches(searches);
   const script = new Script(source, { filename: FILENAME });
   return () => {
     const module: { exports: unknown } = { exports: {} };
