@@ -7,7 +7,6 @@ import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { compareCommand } from "./compare-command.ts";
 import type { CompareOptions } from "./compare-command.ts";
-import { exploreCommand } from "./explore-command.ts";
 import type { ExploreOptions } from "./explore-command.ts";
 import { gateCommand } from "./gate-command.ts";
 import type { GateOptions } from "./gate-command.ts";
@@ -193,9 +192,11 @@ Examples:
   npx quorate-check explore ./my-spec.ts
   npx quorate-check explore raft/election --set nodes=3 --no-open --port 8080`,
   )
-  .action(async (words: string[], _options, command: Command) =>
-    finish(await exploreCommand(words, command.optsWithGlobals<ExploreOptions>())),
-  );
+  .action(async (words: string[], _options, command: Command) => {
+    // Its server and its watcher of files would delay all other commands.
+    const { exploreCommand } = await import("./explore-command.ts");
+    finish(await exploreCommand(words, command.optsWithGlobals<ExploreOptions>()));
+  });
 
 program
   .command("replay")

@@ -2,7 +2,12 @@
 
 import type { Entry } from "./diagram.ts";
 
-const graphemes = new Intl.Segmenter(undefined, { granularity: "grapheme" });
+let segmenter: Intl.Segmenter | null = null;
+
+/** Makes the segmenter at the first call, since that would delay each command. */
+function segmentsOf(text: string): Intl.Segments {
+  return (segmenter ??= new Intl.Segmenter(undefined, { granularity: "grapheme" })).segment(text);
+}
 
 /** From here on, characters are drawn with the width of two: those of East Asia, and emoji. */
 const WIDE = 0x2e80;
@@ -18,13 +23,13 @@ function isPlain(text: string): boolean {
 }
 
 export function graphemesOf(text: string): readonly string[] {
-  return Array.from(graphemes.segment(text), ({ segment }) => segment);
+  return Array.from(segmentsOf(text), ({ segment }) => segment);
 }
 
 export function columnsOf(text: string): number {
   if (isPlain(text)) return text.length;
   let columns = 0;
-  for (const { segment } of graphemes.segment(text)) columns += columnsOfOne(segment);
+  for (const { segment } of segmentsOf(text)) columns += columnsOfOne(segment);
   return columns;
 }
 
@@ -34,7 +39,7 @@ export function fitted(text: string, columns: number): string {
   let taken = 0;
   let length = 0;
   let lengthBefore = 0;
-  for (const { segment } of graphemes.segment(text)) {
+  for (const { segment } of segmentsOf(text)) {
     taken += columnsOfOne(segment);
     if (taken > columns) return `${text.slice(0, lengthBefore)}…`;
     length += segment.length;
