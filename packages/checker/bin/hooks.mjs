@@ -1,5 +1,5 @@
 // Loads a user's spec from any folder: as a module even if package.json does not say so, and with this checker's packages if
-// the project has none of its own. In a clone these packages are compiled.
+// the project has none of its own. The checker's modules are those that the command runs.
 import { readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname } from "node:path";
@@ -29,7 +29,10 @@ export function initialize(data) {
   ({ compiled, port } = data);
 }
 
-const isCompiled = (url) => url?.includes("/node_modules/.cache/quorate/") ?? false;
+/** Where an installed package has them. */
+const JOINED = new URL("../dist/command/", import.meta.url).href;
+
+const isCompiled = (url = "") => url.includes("/node_modules/.cache/quorate/") || url.startsWith(JOINED);
 
 /** Compiled modules are read as they are. tsx would look for imports in them that it has to change. */
 export function load(url, context, nextLoad) {

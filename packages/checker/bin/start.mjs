@@ -9,19 +9,14 @@ import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 
 /** Where tsx has synchronous hooks, ours have to be so too, or they would come second. Node 26 also warns about asynchronous ones. */
 function hasSynchronousHooks() {
-  const isAtLeast = (version) => process.versions.node.localeCompare(version, "en", { numeric: true }) >= 0;
-  return isAtLeast("25.1") || (isAtLeast("24.11.1") && !isAtLeast("25")) || (isAtLeast("22.22.3") && !isAtLeast("23"));
+  // `localeCompare` would take many milliseconds at its first call.
+  const [major, minor, patch] = process.versions.node.split(".").map((part) => Number.parseInt(part, 10));
+  const isAtLeast = (...least) => (major - least[0] || minor - least[1] || patch - least[2]) >= 0;
+  return isAtLeast(25, 1, 0) || (major === 24 && isAtLeast(24, 11, 1)) || (major === 22 && isAtLeast(22, 22, 3));
 }
 
 /** The modules that the command and its threads begin with, and the one that tells them how specs are loaded. */
-const BEGINNINGS = [
-  "cli/main.ts",
-  "gate/job-thread.ts",
-  "workers/explore-thread.ts",
-  "explore/walk-thread.ts",
-  "explore/search-thread.ts",
-  "catalog/importing.ts",
-];
+const BEGINNINGS = new URL("./beginnings.json", import.meta.url);
 
 /** The files of specs that the command loads by their names. */
 const OF_SPECS = /^(spec|mutants|recording|comparison)\.ts$/;
@@ -56,9 +51,9 @@ const compiler = () => import(new URL("../../../tools/compiled.mjs", import.meta
 
 /** The compiled modules by their sources, both as URLs. */
 async function compiledSources() {
-  if (!isClone) return {};
+  if (!isClone) return joinedModules();
   const { compiledModules } = await compiler();
-  const beginnings = BEGINNINGS.map((file) => new URL(`../src/${file}`, import.meta.url).href);
+  const beginnings = jsonIn(BEGINNINGS).map((file) => new URL(`../src/${file}`, import.meta.url).href);
   // Specs import the packages by name, and have to get the same modules as the command.
   const exported = [new URL("../package.json", import.meta.url), new URL("../../core/package.json", import.meta.url)];
   const own = [...beginnings, ...exported.flatMap(exportsOf)];
@@ -67,9 +62,17 @@ async function compiledSources() {
   return Object.keys(all).length > 0 ? all : await compiledModules("check-without-specs", own);
 }
 
+/** The same in an installed package, whose modules were joined when it was packed. */
+function joinedModules() {
+  const list = new URL("../dist/command/modules.json", import.meta.url);
+  return Object.fromEntries(Object.entries(jsonIn(list)).map((paths) => paths.map((path) => new URL(path, list).href)));
+}
+
+const jsonIn = (file) => JSON.parse(readFileSync(file, "utf8"));
+
 /** Without single files of `src`: each beginning divides the compiled code further, and a start has to load all parts. */
 function exportsOf(manifest) {
-  return Object.entries(JSON.parse(readFileSync(manifest, "utf8")).exports)
+  return Object.entries(jsonIn(manifest).exports)
     .filter(([name, path]) => !name.startsWith("./src/") && path.endsWith(".ts"))
     .map(([, path]) => new URL(path, manifest).href);
 }

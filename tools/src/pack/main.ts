@@ -10,6 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { workspaces } from "../repository/workspaces.ts";
 import { Changes, isChanged, undoChanges } from "./changes.ts";
+import { joinCheckerModules } from "./checker-modules.ts";
 import { compile, CONFIGURATION } from "./compile.ts";
 import { packedManifest, readManifest } from "./manifest.ts";
 import type { WorkspaceManifest } from "./manifest.ts";
@@ -92,10 +93,13 @@ function addPages(pages: Place, changes: Changes, others: readonly Place[]): voi
   }
 }
 
-async function compilePackage({ name, folder: at }: Place, { dependencies = {} }: WorkspaceManifest): Promise<void> {
+async function compilePackage({ name, folder: at }: Place, manifest: WorkspaceManifest): Promise<void> {
+  const { dependencies = {} } = manifest;
   compile(at);
   if (name === COMMAND) await compileCommand(at, Object.keys(dependencies));
-  if (name === CHECKER) await compileEngine(at, Object.keys(dependencies));
+  if (name !== CHECKER) return;
+  await compileEngine(at, Object.keys(dependencies));
+  await joinCheckerModules(at, manifest);
 }
 
 /** The files of a package that may refer to files of other packages: READMEs, and the mutants of specs. */

@@ -92,6 +92,16 @@ describe.each<readonly [string, () => readonly string[]]>([
     expect(stdout).toContain("3 distinct states found");
   });
 
+  test("a spec gets the command's joined modules, in threads too, and an error shows only its own lines", () => {
+    const printing = `console.error("checker:", import.meta.resolve("@quorate/checker"));\n${spec}`;
+    project.write("throwing.mts", printing.replace("s.nodes.some(leads)", `JSON.parse(\`{\${s.nodes.length}\`)`));
+    const { status, stdout, stderr } = project.run("quorate-check", "run", "./throwing.mts", "--workers", "2");
+    expect(stderr.match(/^checker: .*\/dist\/command\/index\.js$/gm)).toHaveLength(3);
+    expect(stdout).toMatch(/ at .*throwing\.mts:\d+/);
+    expect(stdout).not.toContain("dist/");
+    expect(status).toBe(75);
+  });
+
   test("our own specs run, and their mutants are made of the installed sources", () => {
     expect(project.run("quorate-check", "run", "raft/election:race")).toMatchObject({ status: 0 });
     const { status, stdout } = project.run("quorate-check", "mutants", "raft/election", "--only", "2");

@@ -3,10 +3,11 @@
  * of the checker's engine, which long runs load a second time.
  */
 
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundleScript } from "../../bundle.mjs";
+import { licencesOf } from "./licences.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -24,9 +25,6 @@ const INCLUDED: readonly string[] = [
   "zod",
 ];
 
-/** The package of a file, such as `zod` or `@grpc/grpc-js`. */
-const PACKAGE = /^(?:.*\/)?node_modules\/((?:@[^/]+\/)?[^/]+)/;
-
 /**
  * Replaces the compiled modules of the command by the script.
  *
@@ -42,8 +40,7 @@ export async function compileCommand(folder: string, dependencies: readonly stri
     folder: join(folder, "dist"),
     external: installed(dependencies).filter((name) => !INCLUDED.includes(name)),
   });
-  const included = new Set(Object.keys(inputs).flatMap((file) => PACKAGE.exec(file)?.[0] ?? []));
-  writeFileSync(join(commands, "main.cjs.LICENSE.txt"), [...included].map(licenceOf).join("\n\n"));
+  writeFileSync(join(commands, "main.cjs.LICENSE.txt"), licencesOf(Object.keys(inputs), ROOT, "main.cjs"));
 }
 
 /** Adds the checker's engine as a script, see `packages/checker/src/workers/fresh-engine.ts`. The parameters are as above. */
@@ -64,12 +61,4 @@ function installed(dependencies: readonly string[]): readonly string[] {
 /** The packed package's manifest with the place of the script. */
 export function withCommand(manifest: object): object {
   return { ...manifest, imports: { "#main": "./dist/cli/main.cjs" } };
-}
-
-function licenceOf(path: string): string {
-  const [, name = path] = PACKAGE.exec(path) ?? [];
-  const folder = join(ROOT, path);
-  const file = existsSync(folder) ? readdirSync(folder).find((entry) => /^licen[cs]e/i.test(entry)) : undefined;
-  if (file === undefined) throw new Error(`${name} is part of the command, but has no licence.`);
-  return `main.cjs contains ${name}, whose licence is:\n\n${readFileSync(join(folder, file), "utf8")}`;
 }
