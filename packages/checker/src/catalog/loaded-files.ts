@@ -2,11 +2,8 @@
 
 import { existsSync, realpathSync } from "node:fs";
 import { createRequire } from "node:module";
-import type { Plugin } from "esbuild";
-import { esbuild } from "../esbuild.ts";
-import { FINDING } from "../mutants/compile.ts";
+import { followImports } from "./follow-imports.ts";
 import { importing } from "./importing.ts";
-import { AS_IN_NODE } from "./resolving.ts";
 import { isInstalled } from "./shipped.ts";
 
 /** Node's table of the modules in the older format. */
@@ -20,19 +17,11 @@ export async function loadedFiles(): Promise<readonly string[]> {
   // Some names are made up by tsx.
   const files = new Set(names.filter((name) => isSource(name) && existsSync(name)).map((name) => realpathSync(name)));
   if (files.size === 0) return [];
-  const noting: Plugin = {
-    name: "loaded-files",
-    setup: (bundler) =>
-      bundler.onLoad({ filter: /./, namespace: "file" }, ({ path }) =>
-        isSource(path) ? void files.add(path) : { contents: "" },
-      ),
-  };
   const stdin = { contents: [...files].map((file) => `import(${JSON.stringify(file)});`).join(""), resolveDir: "." };
-  const options = { ...FINDING, stdin, bundle: true, external: ["@quorate/*"], plugins: [noting, AS_IN_NODE] };
-  // A build that fails has noted its files too.
-  await esbuild()
-    .build({ ...options, format: "esm" })
-    .catch(() => null);
+  await followImports({ stdin, external: ["@quorate/*"] }, (file) => {
+    if (isSource(file)) files.add(file);
+    return files.has(file);
+  });
   return [...files];
 }
 

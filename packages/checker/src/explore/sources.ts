@@ -1,8 +1,5 @@
-import type { Plugin } from "esbuild";
-import { esbuild } from "../esbuild.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
-import { AS_IN_NODE } from "../catalog/resolving.ts";
-import { FINDING } from "../mutants/compile.ts";
+import { followImports } from "../catalog/follow-imports.ts";
 
 export interface Sources {
   /** The files that could be found, with those of installed packages. In a clone these include the protocols and the checker. */
@@ -14,23 +11,9 @@ export interface Sources {
 /** The files that a spec consists of. */
 export async function sourcesOf({ specFile, manifestFile }: SpecFiles): Promise<Sources> {
   const files = new Set([specFile, manifestFile]);
-  // A build that fails has no list of its inputs.
-  const noting: Plugin = {
-    name: "sources",
-    setup: (bundler) => bundler.onLoad({ filter: /./, namespace: "file" }, ({ path }) => void files.add(path)),
-  };
-  try {
-    await esbuild().build({
-      ...FINDING,
-      entryPoints: [specFile],
-      bundle: true,
-      format: "esm",
-      loader: { ".node": "empty" },
-      plugins: [noting, AS_IN_NODE],
-    });
-    return { files, isComplete: true };
-  } catch {
-    // Loading the spec reports the reason.
-    return { files, isComplete: false };
-  }
+  const isComplete = await followImports({ entryPoints: [specFile] }, (file) => {
+    files.add(file);
+    return !file.endsWith(".node");
+  });
+  return { files, isComplete };
 }
