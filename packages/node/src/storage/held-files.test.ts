@@ -1,5 +1,5 @@
 import { cpSync, linkSync, mkdirSync, renameSync, rmSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { expect, test } from "vitest";
 import { DATA_FILE, JOURNAL_FILES } from "./file-names.ts";
 import { inFolder, open } from "./harness.ts";
@@ -33,6 +33,15 @@ test.for(FILES)("%s is missed if it is deleted, replaced or moved away", async (
   expect(await after(remove)).toContain(`${file} was deleted while`);
   expect(await after(replace)).toContain(`${file} was replaced`);
   expect(await after(rename)).toContain(`${file} was deleted or moved away`);
+});
+
+test("a relative path stays so, since the member may not be allowed into the folders above", async () => {
+  await inFolder(async (directory) => {
+    await (await open(directory, { sync: false })).close();
+    const files = new HeldFiles(relative(".", directory));
+    expect(files.place()).toBe(relative(".", directory));
+    await files.close();
+  });
 });
 
 test("a directory is missed if it is deleted, or a copy takes its place", async () => {

@@ -19,6 +19,7 @@ const EVERY_MS = 500;
 const EXACT = { bigint: true } as const;
 const statOpen = promisify(fstat);
 
+/** The path is as it was given: the member may not be allowed into the folders above its own. */
 type Held = { readonly path: string; readonly descriptor: number };
 
 export class HeldFiles {
@@ -34,7 +35,7 @@ export class HeldFiles {
   constructor(directory: string) {
     const opened: Held[] = [];
     const hold = (path: string): Held => {
-      const held = { path: resolve(path), descriptor: openSync(path, "r") };
+      const held = { path, descriptor: openSync(path, "r") };
       opened.push(held);
       return held;
     };
@@ -77,7 +78,7 @@ export class HeldFiles {
       if (fate === null) continue;
       return new StorageError(
         "unusable",
-        `${file.path} was ${fate} while the member ran, so its next start would lack acknowledged writes. If the files that it ` +
+        `${resolve(file.path)} was ${fate} while the member ran, so its next start would lack acknowledged writes. If the files that it ` +
           `had open still exist, put them back and start it again. Never start it with a copy made while it ran: ${REPLACING_ANY}.`,
       );
     }
