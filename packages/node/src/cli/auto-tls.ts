@@ -21,7 +21,10 @@ export async function makeCertificate({
   if (clientTls === null || isCurrent(clientTls)) return false;
   // Loading it takes a tenth of a member's start, and few members need it.
   const { generate } = await import("selfsigned");
-  const hosts = new Set([...listenClientUrls, ...advertiseClientUrls].map((url) => addressOf(url).host));
+  // A name in a certificate has no dot at its end.
+  const hosts = new Set(
+    [...listenClientUrls, ...advertiseClientUrls].map((url) => addressOf(url).host.replace(/\.$/, "")),
+  );
   const altNames = [...hosts, "localhost", "127.0.0.1"].map((host) =>
     isIP(host) === 0 ? { type: 2 as const, value: host } : { type: 7 as const, ip: host },
   );

@@ -29,7 +29,7 @@ test("--auto-tls keeps its certificate for a new host, and says how to get anoth
   const base = await words("auto", "--auto-tls", ...HTTPS);
   const logWith = (host: string) => logOf(workplace.start([...base, "--advertise-client-urls", `https://${host}:1`]));
   const certificate = (): string => readFileSync(workplace.path("auto/fixtures/client/cert.pem"), "utf8");
-  expect(await logWith("old.example")).not.toContain("clients refuse");
+  expect(await logWith("old.example.")).not.toContain("clients refuse");
   const pinned = certificate();
   expect(await logWith("localhost")).not.toContain("clients refuse");
   expect(await logWith("new.example")).toMatch(/"warn".*connect to new\.example.*clients refuse.*delete \S+cert\.pem/);
