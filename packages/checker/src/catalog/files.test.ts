@@ -9,20 +9,26 @@ const workplace = new Workplace();
 afterAll(() => workplace.remove());
 
 const at = (path: string): string => join(workplace.folder, path);
-const comparisonOf = (protocol: string): string => `export default { kind: "comparison", protocol: "${protocol}" };`;
+const IMPORT = `/* from "@quorate/checker" */`;
+const comparisonOf = (protocol: string): string =>
+  `${IMPORT} export default { kind: "comparison", protocol: "${protocol}" };`;
 
 test("comparisons are found in JavaScript too, and a source comes before its compiled form", async () => {
   workplace.write("compared/a/comparison.mjs", comparisonOf("a"));
   workplace.write("compared/b/comparison.ts", comparisonOf("b"));
   workplace.write("compared/b/comparison.js", comparisonOf("compiled"));
-  workplace.write("compared/helpers/comparison.js", "export const less = (a, b) => a < b;");
+  workplace.write("compared/helpers/comparison.js", `${IMPORT} export const less = (a, b) => a < b;`);
+  workplace.write("compared/tools/comparison.mjs", `throw new Error("a script of the user's");`);
   expect(await findComparisons(at("compared"))).toMatchObject([{ protocol: "a" }, { protocol: "b" }]);
   await expect(findComparisons(at("compared/helpers"))).rejects.toThrow("comparison.js must end in");
 });
 
 test("so are the specs for recordings", async () => {
-  workplace.write("recorded/a/recording.mjs", `export default { kind: "recording", protocol: { name: "a" } };`);
-  workplace.write("recorded/helpers/recording.js", "export const lines = [];");
+  workplace.write(
+    "recorded/a/recording.mjs",
+    `${IMPORT} export default { kind: "recording", protocol: { name: "a" } };`,
+  );
+  workplace.write("recorded/helpers/recording.js", `throw new Error("a script of the user's");`);
   workplace.write("recorded/helpers/trace.js", `throw new Error("a script of the user's");`);
   expect(await findRecordingSpec(at("recorded"), "a")).toMatchObject({ protocol: { name: "a" } });
 });
