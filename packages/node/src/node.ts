@@ -63,6 +63,8 @@ export type RunningNode = {
   readonly peerAddresses: readonly PeerAddress[];
   /** Resolves with the reason if the node can't continue. It has then stopped. */
   readonly failed: Promise<Error>;
+  /** That reason from the moment in which the node begins to end for it; null if it runs, or was stopped first. */
+  readonly failure?: () => Error | null;
   /**
    * Transfers leadership, finishes running work, and closes everything. Resolves to `hung` if the disk does not answer: then
    * everything else is closed, and acknowledged data are on disk.
@@ -304,6 +306,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   let clientUrls: readonly string[] | null = null;
   let renewals: readonly Renewal[] = [];
   let ending: Promise<NodeEnd> | null = null;
+  let failure: Error | null = null;
   /** When the node began to wait for its last flush, by `performance.now`. */
   let flushingSince: number | null = null;
   let isUp = false;
@@ -314,6 +317,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     const onFlush = (isFlushing: boolean): void => {
       flushingSince = isFlushing ? performance.now() : null;
     };
+    if (ending === null) failure = error;
     ending ??= endNode({ error, member, api, peers, storage, recording, log, onFlush });
     return ending;
   };
@@ -363,6 +367,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     clientAddresses: api.addresses,
     peerAddresses: peers.addresses,
     failed,
+    failure: () => failure,
     stop: () => end(null),
     isDiskHung: () =>
       member?.isHung === true || (flushingSince !== null && performance.now() - flushingSince > SLOW_FLUSH_MS),

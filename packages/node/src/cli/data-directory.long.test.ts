@@ -1,6 +1,7 @@
 /** A member whose data directory is changed while it runs. */
 
 import { readdirSync, renameSync, rmSync } from "node:fs";
+import { connect } from "node:net";
 import { Etcd3 } from "etcd3";
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../exit.ts";
@@ -18,6 +19,19 @@ test("a member ends if its database is deleted", async () => {
   rmSync(workplace.path("deleted/data.mdb"));
   const { code, stderr } = await member.ended;
   expect([code, stderr]).toEqual([EXIT.storage, expect.stringMatching(/"fatal".*deleted\S+ was deleted/)]);
+});
+
+test("a signal while it ends does not hide the reason", async () => {
+  const member = workplace.start(await words("signalled"));
+  const { clients } = await served(member);
+  // The member waits for this request for a while before it closes its port.
+  const client = connect(Number(new URL(clients[0] ?? "").port), "127.0.0.1").on("error", () => undefined);
+  client.write("POST /v3/kv/put HTTP/1.1\r\nhost: a\r\ncontent-length: 9\r\n\r\n{");
+  rmSync(workplace.path("signalled/data.mdb"));
+  await member.says(/the node can't continue/);
+  member.child.kill("SIGTERM");
+  expect((await member.ended).stderr).toMatch(/"fatal".*"exitCode":74.*was deleted/);
+  client.destroy();
 });
 
 test.runIf(process.platform === "linux")("a directory that is renamed gets all that the member writes", async () => {

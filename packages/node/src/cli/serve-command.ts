@@ -151,7 +151,9 @@ function announce(
 
 /** Waits until the member fails or has to stop. Then stops it, after it has transferred its leadership. */
 async function untilEnd(node: RunningNode, stop: Promise<string>, log: NodeLog): Promise<ExitCode> {
-  const end = await Promise.race([node.failed, stop]);
+  const first = await Promise.race([node.failed, stop]);
+  // A signal may come while a failed member ends.
+  const end = node.failure?.() ?? first;
   if (typeof end === "string") {
     log.info({ reason: end }, "stopping");
     if ((await node.stop()) === "stopped") log.info({}, "stopped");
