@@ -55,7 +55,8 @@ export type Storage<D> = {
    */
   write(durable: D, committed?: number): Promise<void>;
   /**
-   * Writes the commit index if no other write has included it, so that a start knows which entries are committed.
+   * Writes the commit index if no other write has included it, so that a start knows which entries are committed. Call it when
+   * writes have paused: then a long journal also goes to the database.
    *
    * @throws like `write`
    */
@@ -149,7 +150,7 @@ async function start<D>(
   const committed = contents?.written?.head.committed ?? 0;
   /** The highest index known to be committed, and the one on the disk. */
   let [known, settled] = [committed, committed];
-  const writer = new Writer<D>(durable, held, async (before, state) => {
+  const writer = new Writer<D>(durable, held, async (before, state, isRepeated) => {
     // A later state may be handed over while chunks are stored. What is committed in its log can differ from this one's.
     const of = known;
     const parts = layout.split(state);
@@ -159,6 +160,8 @@ async function start<D>(
     const { operations, after } = difference(before, parts, numbers, of);
     if (operations.length > 0) await opened.commit(operations);
     settled = Math.max(settled, of);
+    // Only `settle` repeats a state, when writes have paused.
+    if (isRepeated) await opened.endEarly();
     return after;
   });
   let { checkpoint } = found;

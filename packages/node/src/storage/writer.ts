@@ -4,23 +4,26 @@ import type { Held } from "./difference.ts";
 
 type Waiting<D> = {
   state: D;
+  readonly isRepeated: boolean;
   readonly promise: Promise<void>;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 };
 
+/** Writes the changes since `held`, and returns the new content of the disk. `isRepeated` is true if `again` has caused it. */
+type Commit<D> = (held: Held, state: D, isRepeated: boolean) => Promise<Held>;
+
 export class Writer<D> {
   #written: D | null;
   #held: Held;
-  readonly #commit: (held: Held, state: D) => Promise<Held>;
+  readonly #commit: Commit<D>;
   #waiting: Waiting<D> | null = null;
   #running: Promise<void> | null = null;
   /** Why nothing is written any more. */
   #failure: { readonly error: unknown } | null = null;
   #isEnded = false;
 
-  /** `commit` writes the changes since `held`, and returns the new content of the disk. */
-  constructor(written: D | null, held: Held, commit: (held: Held, state: D) => Promise<Held>) {
+  constructor(written: D | null, held: Held, commit: Commit<D>) {
     this.#written = written;
     this.#held = held;
     this.#commit = commit;
@@ -36,14 +39,14 @@ export class Writer<D> {
     if (this.#written === null || this.#running !== null || this.#isEnded) return;
     const written = this.#written;
     this.#written = null;
-    await this.write(written);
+    await this.write(written, true);
   }
 
-  async write(state: D): Promise<void> {
+  async write(state: D, isRepeated = false): Promise<void> {
     if (this.#failure !== null) throw this.#failure.error;
     if (this.#isEnded) throw new Error("The storage is closed and can't be written to.");
     if (this.#running === null && state === this.#written) return;
-    if (this.#waiting === null) this.#waiting = newWaiting(state);
+    if (this.#waiting === null) this.#waiting = newWaiting(state, isRepeated);
     else this.#waiting.state = state;
     const { promise } = this.#waiting;
     this.#running ??= this.#run();
@@ -70,7 +73,7 @@ export class Writer<D> {
       return;
     }
     try {
-      this.#held = await this.#commit(this.#held, next.state);
+      this.#held = await this.#commit(this.#held, next.state, next.isRepeated);
       this.#written = next.state;
       next.resolve();
     } catch (error) {
@@ -80,10 +83,10 @@ export class Writer<D> {
   }
 }
 
-function newWaiting<D>(state: D): Waiting<D> {
+function newWaiting<D>(state: D, isRepeated: boolean): Waiting<D> {
   let settle: Pick<Waiting<D>, "resolve" | "reject"> = { resolve: () => undefined, reject: () => undefined };
   const promise = new Promise<void>((resolve, reject) => {
     settle = { resolve, reject };
   });
-  return { state, promise, ...settle };
+  return { state, isRepeated, promise, ...settle };
 }

@@ -86,6 +86,27 @@ describe("after a crash", () => {
       expect(recordsIn(directory)).toHaveLength(3 + log.lastIndex(state.entries));
     }));
 
+  test.each([
+    { name: "a long journal has ended", bytes: JOURNAL_BYTES / 8, ends: true },
+    { name: "a short journal has continued", bytes: JOURNAL_BYTES / 32, ends: false },
+  ])("$name when writes paused, and nothing is lost", ({ bytes, ends }) =>
+    inFolder(async (directory) => {
+      const storage = await open(directory, { sync: false });
+      const hasEnded = (): boolean => readJournals(directory, 1).next === 3;
+      const paused = grown(EMPTY, bytes);
+      await storage.write(paused);
+      expect(hasEnded()).toBe(false);
+      await storage.settle(1);
+      expect(hasEnded()).toBe(ends);
+      await expect.poll(() => recordsIn(crashed(directory, "a")).includes("entry")).toBe(ends);
+      expect(await durableOf(crashed(directory, "b"))).toStrictEqual(paused);
+      const later = grown(paused, 10);
+      await storage.write(later);
+      expect(await durableOf(crashed(directory, "c"))).toStrictEqual(later);
+      await storage.close();
+    }),
+  );
+
   test("a partial write is ignored, and the next one replaces it", () =>
     inFolder(async (directory) => {
       const storage = await open(directory, { sync: false });

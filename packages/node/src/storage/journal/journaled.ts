@@ -23,6 +23,8 @@ const ENTRY_SECTORS_MAX = SECTORS / 4;
  * and all clients for it. So a write with a list may be larger: one of 200,000 chunks fits.
  */
 const LIST_SECTORS_MAX = SECTORS / 2;
+/** A start reads a journal with fewer sectors so quickly that ending it early is not worth a transaction. */
+const EARLY_SECTORS_MIN = SECTORS / 16;
 
 export class JournaledDatabase implements Database {
   readonly #directory: string;
@@ -90,9 +92,17 @@ export class JournaledDatabase implements Database {
       await this.#append(encodeOperations(operations));
       this.#keep(operations);
     } catch (error) {
-      this.#failure ??= { error };
-      this.#isTold = true;
-      throw error;
+      throw this.#told(error);
+    }
+  }
+
+  /** Ends the journal as if it were full, unless it is short, so that a start after a crash has little to read. Counts as a commit. */
+  async endEarly(): Promise<void> {
+    if (this.#place < EARLY_SECTORS_MIN) return;
+    try {
+      await this.#turn();
+    } catch (error) {
+      throw this.#told(error);
     }
   }
 
@@ -142,7 +152,7 @@ export class JournaledDatabase implements Database {
     for (const operation of operations) this.#pending.push(operation);
   }
 
-  /** Ends a full journal and begins the next one, once the database contains the data in the other file. */
+  /** Ends the journal and begins the next one, once the database contains the data in the other file. */
   async #turn(): Promise<void> {
     await this.#transferred();
     await this.#append(END_MARK);
@@ -167,6 +177,13 @@ export class JournaledDatabase implements Database {
   async #transferred(): Promise<void> {
     await this.#transfer;
     this.#demandSound();
+  }
+
+  /** Keeps an error that the caller gets, and returns it. */
+  #told(error: unknown): unknown {
+    this.#failure ??= { error };
+    this.#isTold = true;
+    return error;
   }
 
   #demandSound(): void {

@@ -5,7 +5,7 @@
 
 import type { Operation } from "../database.ts";
 
-/** The journal is full, and the next one continues it. */
+/** The journal has ended, and the next one continues it. */
 export const END_MARK: Buffer = Buffer.from([0x80]);
 /** The journal begins after a write that went directly to the database. */
 export const BEGIN_MARK: Buffer = Buffer.from([0x81]);

@@ -16,7 +16,7 @@ export type Journals = {
 };
 
 /**
- * Reads the journal `number`, which the database refers to, and the next one if the first is full.
+ * Reads the journal `number`, which the database refers to, and the next one if the first has ended.
  *
  * @throws StorageError `corrupt`, which names the file and its error
  */
