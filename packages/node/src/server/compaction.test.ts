@@ -158,6 +158,26 @@ describe("the state is saved", () => {
     expect(savedAt({ tookMs: 100 })).toEqual([500, 2_502]);
     expect(savedAt({ changedBytes: 300_000 })).toEqual([1_998]);
   });
+
+  /** How long after a burst of commands the state is saved, or null if that takes longer than 400 ms. */
+  function pauseUntilSaved({ commands = 100, tookMs = 0, changedBytes = 0, isAlone = true }) {
+    const compaction = new Compaction({ commands: 100_000, bytes: Infinity, kept: 0.05, changedBytes: 1_000_000_000 });
+    compaction.onSaved(compaction.mark({ applied: 0, chunks: [] }), tookMs);
+    for (let count = 0; count < commands; count++) compaction.onApplied("", 0);
+    for (let now = 0; now <= 400; now++) if (compaction.isDue(now, changedBytes, { isAlone })) return now;
+    return null;
+  }
+
+  test("as soon as commands pause, which takes longer with a slow disk", () => {
+    expect(pauseUntilSaved({})).toBe(20);
+    expect(pauseUntilSaved({ tookMs: 100 })).toBe(200);
+  });
+
+  test("not in a short pause if there are few changes, much to write, or other members", () => {
+    expect(pauseUntilSaved({ commands: 99 })).toBeNull();
+    expect(pauseUntilSaved({ changedBytes: 300_000 })).toBeNull();
+    expect(pauseUntilSaved({ isAlone: false })).toBeNull();
+  });
 });
 
 test("the entries that a follower lacks are kept, up to ten times the usual length", () => {

@@ -61,6 +61,12 @@ const PERIOD_MS = 500;
 const PERIOD_CHANGES_MIN = 100;
 /** The period is at least so many times as long as the last save took, since a large state or a slow disk makes each one costly. */
 const PERIOD_TIMES = 20;
+/**
+ * Such a member does not wait for the end of the period if commands pause, since the save then delays none. A pause takes at least
+ * this time, and so many times as long as the last save, so that the time between two writes to a slow disk does not count as one.
+ */
+const PAUSE_MS = 20;
+const PAUSE_TIMES = 2;
 /** After this time without commands, the state is saved for the next start. */
 const IDLE_MS = 3_000;
 const IDLE_CHANGES_MIN = 500;
@@ -76,7 +82,8 @@ export class Compaction {
   #appliedAt = 0;
   /** When the first command after the last `mark` was applied. */
   #firstAppliedAt: number | null = null;
-  #periodMs = PERIOD_MS;
+  /** How long the last save took. */
+  #savingMs = 0;
 
   constructor(limits: CompactionLimits) {
     this.#limits = limits;
@@ -110,7 +117,9 @@ export class Compaction {
     if (now - this.#appliedAt >= IDLE_MS && changes >= IDLE_CHANGES_MIN) return true;
     if (changedBytes > changes * BYTES_PER_CHANGE) return false;
     if (changes >= Math.min(CHANGES_MIN, commandsMax * kept)) return true;
-    return isAlone && changes >= PERIOD_CHANGES_MIN && now - (this.#firstAppliedAt ?? now) >= this.#periodMs;
+    if (!isAlone || changes < PERIOD_CHANGES_MIN) return false;
+    if (now - this.#appliedAt >= Math.max(PAUSE_MS, this.#savingMs * PAUSE_TIMES)) return true;
+    return now - (this.#firstAppliedAt ?? now) >= Math.max(PERIOD_MS, this.#savingMs * PERIOD_TIMES);
   }
 
   /** Whether a member that stops should save its state, whatever that costs: its next start would have much to apply. */
@@ -126,7 +135,7 @@ export class Compaction {
 
   /** While the state was being saved, the log may have been cut, or another member's snapshot may have replaced it. */
   onSaved(mark: Mark, tookMs = 0): void {
-    this.#periodMs = Math.max(PERIOD_MS, tookMs * PERIOD_TIMES);
+    this.#savingMs = tookMs;
     if (mark.commands <= this.#cut.commands) return;
     this.#saved = countOf(mark);
     this.#marks.push(mark);
