@@ -18,6 +18,7 @@ import { SECTOR_BYTES, sectorsFor } from "./sectors.ts";
 
 const EMPTY: Durable = { head: 0, entries: log.emptyLog(), snapshot: null };
 const JOURNAL_BYTES = SECTORS * SECTOR_BYTES;
+const WRITING = constants.O_WRONLY | constants.O_RDWR;
 
 function grown(state: Durable, bytes: number): Durable {
   const index = log.lastIndex(state.entries) + 1;
@@ -234,7 +235,9 @@ test.runIf(process.platform === "linux")(
             return [];
           }
         });
-        expect(flags.map((octal) => (parseInt(octal, 8) & constants.O_DSYNC) !== 0)).toEqual([sync, sync]);
+        // The files are also open for reading, to notice if they are deleted.
+        const ofWriters = flags.map((octal) => parseInt(octal, 8)).filter((bits) => (bits & WRITING) !== 0);
+        expect(ofWriters.map((bits) => (bits & constants.O_DSYNC) !== 0)).toEqual([sync, sync]);
         await storage.close();
       }
     }),
