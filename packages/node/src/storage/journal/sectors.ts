@@ -63,7 +63,7 @@ function seal(sectors: Buffer, view: DataView, at: number, { number, place, entr
   view.setUint32(at + 16, index, true);
   view.setUint32(at + 20, count, true);
   view.setUint32(at + 24, used, true);
-  view.setUint32(at, crc32(restOf(sectors, at)), true);
+  view.setUint32(at, crc32(restOf(sectors.buffer, sectors.byteOffset + at)), true);
 }
 
 /** The methods of a buffer take several times as long, above all until V8 has compiled their caller. */
@@ -99,13 +99,7 @@ export type JournalContents = {
  * @throws JournalFault if written data are damaged or missing
  */
 export function readJournal(file: Buffer, number: number): JournalContents {
-  const sectors = checkedSectors(file);
-  let isTouched = false;
-  for (let place = 0; place < sectors.count; place++) {
-    const found = numberOf(sectors, place);
-    if (!mayHold(found, number)) throw new JournalFault(otherJournal(place, found, number));
-    isTouched ||= found === number;
-  }
+  const sectors = checkedSectors(file, number);
   const entries: Buffer[] = [];
   let place = 0;
   while (place < sectors.count && numberOf(sectors, place) === number) {
@@ -115,7 +109,7 @@ export function readJournal(file: Buffer, number: number): JournalContents {
     place += count;
   }
   demandNoneAfter(sectors, number, place, entries.length + 1);
-  return { entries, isTouched };
+  return { entries, isTouched: sectors.count > 0 };
 }
 
 /** Whether a file with the journal `number` may have sectors of journal `other`: an earlier one in the same file, or none. */
@@ -128,22 +122,31 @@ function otherJournal(place: number, found: number, number: number): string {
   return `is damaged: sector ${place} belongs to journal ${found}, not to journal ${number}: ${guess}`;
 }
 
-/** The sectors of a file. An object for each header would be much garbage, since a start reads thousands of them. */
+/**
+ * The sectors of a file, up to the last one of a journal. An object for each header would be much garbage, since a start reads
+ * thousands of them.
+ */
 type Sectors = { readonly view: DataView; readonly count: number };
 
-/** Checks that each sector is unchanged, and at its place. */
-function checkedSectors(file: Buffer): Sectors {
+/** Checks that each sector of the file is unchanged, at its place, and of the journal `number` or an earlier one. */
+function checkedSectors(file: Buffer, number: number): Sectors {
   const view = viewOf(file);
-  for (let at = 0; at < file.length; at += SECTOR_BYTES) {
+  // Each of these is a call, until V8 has compiled this loop.
+  const { buffer, byteOffset, length } = file;
+  let count = 0;
+  for (let at = 0; at < length; at += SECTOR_BYTES) {
     const place = at / SECTOR_BYTES;
-    const isWhole = at + SECTOR_BYTES <= file.length;
-    if (!isWhole || crc32(restOf(file, at)) !== view.getUint32(at, true)) {
+    const isWhole = at + SECTOR_BYTES <= length;
+    if (!isWhole || crc32(restOf(buffer, byteOffset + at)) !== view.getUint32(at, true)) {
       throw new JournalFault(`is damaged: sector ${place} does not match its checksum`);
     }
     const found = view.getUint32(at + 8, true);
     if (found !== place) throw new JournalFault(`has sector ${found} instead of sector ${place}`);
+    const journal = view.getUint32(at + 4, true);
+    if (!mayHold(journal, number)) throw new JournalFault(otherJournal(place, journal, number));
+    if (journal === number) count = place + 1;
   }
-  return { view, count: file.length / SECTOR_BYTES };
+  return { view, count };
 }
 
 /** The number of the journal to which a sector belongs. */
@@ -157,8 +160,8 @@ function countOf({ view }: Sectors, place: number): number {
 }
 
 /** Everything after the checksum of the sector at `at`. `subarray` of a buffer takes four times as long. */
-function restOf(file: Buffer, at: number): Uint8Array {
-  return new Uint8Array(file.buffer, file.byteOffset + at + 4, SECTOR_BYTES - 4);
+function restOf(memory: ArrayBufferLike, at: number): Uint8Array {
+  return new Uint8Array(memory, at + 4, SECTOR_BYTES - 4);
 }
 
 type Of = { readonly number: number; readonly entry: number; readonly count: number };
