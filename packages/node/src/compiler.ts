@@ -10,14 +10,23 @@ const USUAL = `${BUDGET}=67584`;
 const START_BYTES = 500_000;
 
 /**
- * Runs a member's start, during which V8 compiles few functions for speed. By default this takes a fifth of the start's processor
- * time, in other threads, and most of these functions do little afterwards. Those that serve clients must not wait longer than
- * usual, so the default counts again at the end. A value that the user has set is left alone.
+ * Lets V8 compile few functions for speed, until `startCompilingLittle` has ended. By default this takes a fifth of a start's processor
+ * time, in other threads, and most of these functions do little afterwards. A value that the user has set is left alone. Returns
+ * whether the setting was changed.
+ */
+export function compileLittle(): boolean {
+  const words = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv];
+  if (!HAS_BUDGET || words.some((word) => /interrupt[-_]budget/.test(word))) return false;
+  setFlag(`${BUDGET}=${START_BYTES}`, USUAL);
+  return true;
+}
+
+/**
+ * Runs a member's start with `compileLittle`. Functions that serve clients must not wait longer than usual, so the default counts again
+ * at the end.
  */
 export async function startCompilingLittle<T>(start: () => Promise<T>): Promise<T> {
-  const words = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv];
-  if (!HAS_BUDGET || words.some((word) => /interrupt[-_]budget/.test(word))) return await start();
-  setFlag(`${BUDGET}=${START_BYTES}`, USUAL);
+  if (!compileLittle()) return await start();
   try {
     return await start();
   } finally {
