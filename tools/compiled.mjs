@@ -1,7 +1,11 @@
 // Compiles a clone's sources once, so that its commands start quickly. The result stays in node_modules/.cache/quorate until a source
 // changes or npm installs packages. This runs before anything is compiled, so it is plain JavaScript.
-import { createHash, randomUUID } from "node:crypto";
-import {
+import * as module from "node:module";
+
+// `import` would build a second form of each of Node's modules, and load all its optional parts for that.
+const require = module.createRequire(import.meta.url);
+const { createHash, randomUUID } = require("node:crypto");
+const {
   existsSync,
   mkdirSync,
   readdirSync,
@@ -11,10 +15,9 @@ import {
   statSync,
   utimesSync,
   writeFileSync,
-} from "node:fs";
-import * as module from "node:module";
-import { dirname, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+} = require("node:fs");
+const { dirname, join } = require("node:path");
+const { fileURLToPath, pathToFileURL } = require("node:url");
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 const CACHE = join(ROOT, "node_modules/.cache/quorate");
@@ -130,13 +133,14 @@ function isWhole(sizes) {
 /** Changes whenever a file does. Null if one was changed just now, since it could change again within the clock's precision. */
 function stampOf(files) {
   const settled = Date.now() - SETTLED_MS;
-  const hash = createHash("sha256");
+  // Turning so many numbers into text would take longer than getting them.
+  const numbers = [];
   for (const file of files) {
     const { ino, size, mtimeMs, ctimeMs } = statSync(ROOT + file, { throwIfNoEntry: false }) ?? {};
     if (ctimeMs > settled || mtimeMs > settled) return null;
-    hash.update(`${file} ${ino} ${size} ${mtimeMs} ${ctimeMs}\0`);
+    numbers.push(ino, size, mtimeMs, ctimeMs);
   }
-  return hash.digest("hex");
+  return createHash("sha256").update(new Float64Array(numbers)).digest("hex");
 }
 
 /** Other processes see the old record or the new one, never a part of it. */

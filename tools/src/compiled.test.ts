@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { plant } from "./repository/fixture.ts";
@@ -85,6 +86,18 @@ test("sources are compiled once, and again after a change", () => {
   expect(clone.start()).toMatchObject(clone.expected("two"));
   clone.write("word.ts", wordOf("six"));
   expect(clone.start()).toMatchObject(clone.expected("six"));
+});
+
+test("a change is noticed by its file's times, when it is no longer new", async () => {
+  const clone = new Clone("one");
+  clone.start();
+  // Files that have changed in the last second are read anyway.
+  await sleep(1_100);
+  expect(clone.start()).toMatchObject(clone.expected("one"));
+  clone.write("word.ts", wordOf("two"));
+  await sleep(1_100);
+
+  expect(clone.start()).toMatchObject(clone.expected("two"));
 });
 
 test("an error's stack shows the lines of the sources", () => {

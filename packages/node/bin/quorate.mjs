@@ -1,8 +1,12 @@
 #!/usr/bin/env node
-import { closeSync, readFileSync } from "node:fs";
-import { isatty } from "node:tty";
-import { fileURLToPath } from "node:url";
+import { createRequire } from "node:module";
 import { runStored } from "./stored-code.mjs";
+
+// `import` would build a second form of each of Node's modules, and load all its optional parts for that.
+const require = createRequire(import.meta.url);
+const { closeSync, readFileSync } = require("node:fs");
+const { isatty } = require("node:tty");
+const { fileURLToPath } = require("node:url");
 
 /** As in src/exit.ts. */
 const DISK_ERROR = 74;

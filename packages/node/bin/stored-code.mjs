@@ -1,14 +1,17 @@
 // Runs a script with the compiled form of its functions, which an earlier run has stored beside it. Otherwise V8 would compile them
 // again, which takes a fifth of a member's start. Node itself can only store those of modules, and only from version 22.1 on.
-import { closeSync, fstatSync, openSync, readFileSync, rmSync, statSync } from "node:fs";
-import { rename, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
-import { dirname, join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
-import { pathToFileURL } from "node:url";
-import { cachedDataVersionTag, setFlagsFromString } from "node:v8";
-import { Script } from "node:vm";
-import { crc32 } from "node:zlib";
+
+// `import` takes longer, see `quorate.mjs`.
+const require = createRequire(import.meta.url);
+const { closeSync, fstatSync, openSync, readFileSync, rmSync, statSync } = require("node:fs");
+const { rename, writeFile } = require("node:fs/promises");
+const { dirname, join } = require("node:path");
+const { setTimeout: sleep } = require("node:timers/promises");
+const { pathToFileURL } = require("node:url");
+const { cachedDataVersionTag, setFlagsFromString } = require("node:v8");
+const { Script } = require("node:vm");
+const { crc32 } = require("node:zlib");
 
 /** After this time of service, V8 has compiled what members need. */
 const WARM_MS = 3_000;
