@@ -61,6 +61,11 @@ export function difference(
   return { operations, after: { headBytes, log: parts.log, left, snapshot } };
 }
 
+/** Whether the write from `before` to `after` removes the last entries that a cut of the log has made obsolete. */
+export function completesCut(before: Held, after: Held): boolean {
+  return after.left === null && (before.left !== null || after.log.before > before.log.before);
+}
+
 /** Returns the entries before the log's first that are still to be removed. */
 function changeLog(held: Held, after: Log<Plain>, operations: Operation[]): Span | null {
   const left = removePortion(obsoleteIn(held, after, operations), operations);

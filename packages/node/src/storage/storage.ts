@@ -6,7 +6,7 @@ import { readContents, STORE_VERSION } from "./contents.ts";
 import type { Contents, Marker } from "./contents.ts";
 import { openDatabase, sizeOf } from "./database.ts";
 import type { Operation, Records } from "./database.ts";
-import { difference } from "./difference.ts";
+import { completesCut, difference } from "./difference.ts";
 import type { Numbers } from "./difference.ts";
 import { StorageError, systemError } from "./error.ts";
 import { DATABASE_FILES } from "./file-names.ts";
@@ -160,8 +160,8 @@ async function start<D>(
     const { operations, after } = difference(before, parts, numbers, of);
     if (operations.length > 0) await opened.commit(operations);
     settled = Math.max(settled, of);
-    // Only `settle` repeats a state, when writes have paused.
-    if (isRepeated) await opened.endEarly();
+    // Only `settle` repeats a state, when writes have paused. After a cut, most entries in the journal need not reach the database.
+    if (isRepeated || completesCut(before, after)) await opened.endEarly();
     return after;
   });
   let { checkpoint } = found;

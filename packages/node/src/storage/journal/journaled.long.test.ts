@@ -108,6 +108,27 @@ describe("after a crash", () => {
     }),
   );
 
+  test.each([
+    { entries: 400, writes: 1 },
+    { entries: 1_200, writes: 3 },
+  ])("a long journal has ended once the $entries entries of a cut were removed", ({ entries, writes }) =>
+    inFolder(async (directory) => {
+      const storage = await open(directory, { sync: false });
+      let state = EMPTY;
+      for (let count = 0; count < entries; count++) state = grown(state, 300);
+      await storage.write(state);
+      state = { ...state, entries: log.dropThrough(state.entries, entries) };
+      for (let count = 0; count < writes; count++) {
+        expect(readJournals(directory, 1).next).toBe(2);
+        await storage.write((state = grown(state, 10)));
+      }
+      expect(readJournals(directory, 1).next).toBe(3);
+      await expect.poll(() => recordsIn(crashed(directory, "a"))).toContain("entry");
+      expect(await durableOf(crashed(directory, "b"))).toStrictEqual(state);
+      await storage.close();
+    }),
+  );
+
   test("a partial write is ignored, and the next one replaces it", () =>
     inFolder(async (directory) => {
       const storage = await open(directory, { sync: false });
