@@ -63,7 +63,8 @@ export function difference(
 
 /** Whether the write from `before` to `after` removes the last entries that a cut of the log has made obsolete. */
 export function completesCut(before: Held, after: Held): boolean {
-  return after.left === null && (before.left !== null || after.log.before > before.log.before);
+  const isCut = Math.min(after.log.before, log.lastIndex(before.log)) > before.log.before;
+  return after.left === null && (before.left !== null || isCut);
 }
 
 /** Returns the entries before the log's first that are still to be removed. */
