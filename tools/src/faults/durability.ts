@@ -30,6 +30,8 @@ function unwrittenBytes(pid: number, file: string): number | null {
 
 /** O_DSYNC on Linux: a write returns once it is on disk. */
 const RETURNS_FROM_DISK = 0o10000;
+/** O_WRONLY and O_RDWR. A member also holds its files open for reading. */
+const MAY_WRITE = 0o3;
 
 /**
  * Whether each of the process's writes to its journals waits for the disk; null if the system does not tell. From the flags in
@@ -43,7 +45,7 @@ function waitsForJournals(pid: number): boolean | null {
     // There is no such file system or no such process, so the answer is unknown.
     return null;
   }
-  const flags = numbers.flatMap((number) => flagsOf(pid, number));
+  const flags = numbers.flatMap((number) => flagsOf(pid, number)).filter((of) => (of & MAY_WRITE) !== 0);
   return flags.length === 2 && flags.every((of) => (of & RETURNS_FROM_DISK) !== 0);
 }
 
