@@ -1,18 +1,18 @@
-import { setFlagsFromString } from "node:v8";
-import { expect, test, vi } from "vitest";
+import { availableParallelism } from "node:os";
+import { cachedDataVersionTag, setFlagsFromString } from "node:v8";
+import { expect, test } from "vitest";
 import { engineMakerOf } from "./fresh-engine.ts";
 
-vi.mock("node:v8", async (original) => ({ ...(await original<object>()), setFlagsFromString: vi.fn() }));
-vi.mock("node:os", async (original) => ({ ...(await original<object>()), availableParallelism: () => 4 }));
-
-test.each([
-  [1, 67_584],
-  [3, 67_584],
-  [4, 500_000],
-  [undefined, 500_000],
-])("with %s searches on four processors, V8 optimizes a function after %i bytes", (searches, bytes) => {
-  vi.mocked(setFlagsFromString).mockClear();
+test.runIf(process.versions.v8.startsWith("11.")).each([
+  ["a processor is spare", availableParallelism() - 1, 67_584],
+  ["all processors search", availableParallelism(), 500_000],
+  ["the number of searches is not given", undefined, 500_000],
+])("when V8 optimizes a function if %s", (_, searches, bytes) => {
+  // V8 does not tell its settings, but this tag changes with them.
+  setFlagsFromString("--interrupt-budget=100000");
+  const other = cachedDataVersionTag();
   engineMakerOf("", searches);
-  const budgets = vi.mocked(setFlagsFromString).mock.calls.filter(([flag]) => flag.includes("budget"));
-  expect(budgets).toEqual(process.versions.v8.startsWith("11.") ? [[`--interrupt-budget=${bytes}`]] : []);
+  const chosen = cachedDataVersionTag();
+  setFlagsFromString(`--interrupt-budget=${bytes}`);
+  expect([chosen === other, chosen === cachedDataVersionTag()]).toEqual([false, true]);
 });
