@@ -1,10 +1,10 @@
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { filesIn, folderWith, makePair } from "../security/fixture.ts";
 import { loadTls } from "../security/tls.ts";
 import { makeCertificate } from "./auto-tls.ts";
 
-test("the certificate is made once, and again when it has expired or lacks its key", async () => {
+test("the certificate is made once, and again when it has expired or lacks its key; the replaced files are kept", async () => {
   const past = new Date(Date.now() - 1_000);
   const { cert, key } = await makePair({ notAfter: past });
   const folder = folderWith({ "cert.pem": cert, "key.pem": key });
@@ -16,12 +16,19 @@ test("the certificate is made once, and again when it has expired or lacks its k
   try {
     await expect(load()).rejects.toThrow("has expired");
     expect(await make()).toBe(true);
-    expect(await load()).not.toBe(cert);
+    const made = await load();
+    expect(made).not.toBe(cert);
     expect(await make()).toBe(false);
     // A start was killed when it had replaced the certificate.
     writeFileSync(clientTls.keyFile, key);
     expect(await make()).toBe(true);
     await load();
+    const replaced = (number: number) =>
+      [clientTls.certFile, clientTls.keyFile].map((file) => readFileSync(`${file}.replaced-${number}`, "utf8"));
+    expect([replaced(1), replaced(2)]).toEqual([
+      [cert, key],
+      [made, key],
+    ]);
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -1,13 +1,15 @@
 /** The certificate of `--auto-tls`: self-signed, and stored in the data directory until it expires. */
 
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync } from "node:fs";
 import { isIP } from "node:net";
+import { basename, dirname } from "node:path";
 import type { NodeOptions } from "../config/options.ts";
 import { addressOf } from "../config/urls.ts";
 import { orUnreadable, ownHostFault } from "../security/names.ts";
 import type { TlsFiles } from "../security/tls.ts";
 import { writeWholeText } from "../server/whole-file.ts";
+import { systemError } from "../storage/error.ts";
 
 const DAYS = 365;
 
@@ -35,9 +37,25 @@ export async function makeCertificate({
     notAfterDate,
     extensions: [{ name: "subjectAltName", altNames }],
   });
+  moveAside(clientTls);
   writeWholeText(clientTls.certFile, cert, 0o644);
   writeWholeText(clientTls.keyFile, key, 0o600);
   return true;
+}
+
+/** An operator may have put these files there, and have no other copy of the key. */
+function moveAside({ certFile, keyFile }: TlsFiles): void {
+  const files = [certFile, keyFile];
+  let number = 1;
+  const aside = (file: string): string => `${file}.replaced-${number}`;
+  while (files.map(aside).some(existsSync)) number += 1;
+  for (const file of files.filter(existsSync)) {
+    try {
+      renameSync(file, aside(file));
+    } catch (error) {
+      throw systemError(dirname(file), `renaming ${basename(file)}`, error);
+    }
+  }
 }
 
 /**
