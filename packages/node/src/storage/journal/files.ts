@@ -24,6 +24,9 @@ export const SECTORS = 4096;
 /** A new file is written in pieces of this size. Linux may cache each as one unit, and goes through all of a unit for a write to it. */
 const CREATED_BYTES = 16 * 1024;
 
+/** A file is read in blocks of this size, since getting new memory for all of it takes longer than reading it. */
+const BLOCK_BYTES = 128 * SECTOR_BYTES;
+
 const writeAt = promisify(write);
 const flush = promisify(fdatasync);
 
@@ -73,24 +76,25 @@ function flushPath(path: string): void {
 }
 
 /**
- * The content of a journal's file.
+ * The content of a journal's file, in blocks that all use the same memory.
  *
  * @throws JournalFault if it is missing or has another length; and errors of the system
  */
-export function readFile(directory: string, number: number): Buffer {
+export function* readBlocks(directory: string, number: number): Generator<Buffer> {
   const file = openIfThere(directory, number);
   if (file === null) throw new JournalFault("is missing");
   try {
     const { size } = fstatSync(file);
     const bytes = SECTORS * SECTOR_BYTES;
     if (size !== bytes) throw new JournalFault(`has ${size} bytes instead of ${bytes}`);
-    const into = Buffer.allocUnsafeSlow(bytes);
+    const block = Buffer.allocUnsafeSlow(BLOCK_BYTES);
     for (let read = 0; read < size;) {
-      const count = readSync(file, into, read, size - read, read);
+      const at = read % BLOCK_BYTES;
+      const count = readSync(file, block, at, BLOCK_BYTES - at, read);
       if (count === 0) throw new JournalFault(`has ${read} bytes instead of ${size}`);
       read += count;
+      if (at + count === BLOCK_BYTES) yield block;
     }
-    return into;
   } finally {
     closeSync(file);
   }

@@ -2,7 +2,7 @@
 
 import { corrupt, StorageError, systemError } from "../error.ts";
 import type { Operation } from "../database.ts";
-import { journalFile, readFile, readIfThere } from "./files.ts";
+import { journalFile, readBlocks, readIfThere } from "./files.ts";
 import { BEGIN_MARK, END_MARK, findOperations, operationAt } from "./operations.ts";
 import { holdsJournal, JournalFault, readJournal } from "./sectors.ts";
 
@@ -67,7 +67,7 @@ function readOne(
   latest: Map<string, Place>,
 ): { readonly isContinued: boolean; readonly isTouched: boolean } {
   try {
-    const { entries, isTouched } = readJournal(readFile(directory, number), number);
+    const { entries, isTouched } = readJournal(readBlocks(directory, number), number);
     let isContinued = false;
     for (const [place, entry] of entries.entries()) {
       if (isContinued) throw new JournalFault(`has entry ${place + 1} after the end of journal ${number}`);

@@ -6,7 +6,7 @@ import {
   blankSectors,
   holdsJournal,
   JournalFault,
-  readJournal as readInPlace,
+  readJournal as readInBlocks,
   sealEntry,
   SECTOR_BYTES,
   sectorsFor,
@@ -15,9 +15,14 @@ import type { JournalContents } from "./sectors.ts";
 
 const SECTORS = 24;
 
-/** Reading changes a file's memory. */
+/** Entries span several of these blocks, and each block overwrites the one before. */
+function* blocksOf(file: Buffer): Generator<Buffer> {
+  const block = Buffer.alloc(2 * SECTOR_BYTES);
+  for (let at = 0; at < file.length; at += block.length) yield block.subarray(0, file.copy(block, 0, at));
+}
+
 function readJournal(file: Buffer, number: number): JournalContents {
-  return readInPlace(Buffer.from(file), number);
+  return readInBlocks(blocksOf(file), number);
 }
 
 /** Entries without bytes, with less than a sector, and with several. */

@@ -87,19 +87,19 @@ export class JournalFault extends Error {
 
 /** The data of one journal in a file: the bytes of each entry, without an entry whose write was interrupted. */
 export type JournalContents = {
-  /** Parts of the file's memory. */
   readonly entries: readonly Buffer[];
   /** Whether anything of the journal was written. */
   readonly isTouched: boolean;
 };
 
 /**
- * Reads the journal `number` from `file`. This moves the bytes of each entry together, so `file` can't be read again.
+ * Reads the journal `number` from a file, which comes in blocks of whole sectors. A block may use the memory of the one before.
  *
  * @throws JournalFault if written data are damaged or missing
  */
-export function readJournal(file: Buffer, number: number): JournalContents {
-  const sectors = checkedSectors(file, number);
+export function readJournal(blocks: Iterable<Buffer>, number: number): JournalContents {
+  const file = usedPart(blocks, number);
+  const sectors = { view: viewOf(file), count: file.length / SECTOR_BYTES };
   const entries: Buffer[] = [];
   let place = 0;
   while (place < sectors.count && numberOf(sectors, place) === number) {
@@ -128,14 +128,34 @@ function otherJournal(place: number, found: number, number: number): string {
  */
 type Sectors = { readonly view: DataView; readonly count: number };
 
-/** Checks that each sector of the file is unchanged, at its place, and of the journal `number` or an earlier one. */
-function checkedSectors(file: Buffer, number: number): Sectors {
-  const view = viewOf(file);
+/**
+ * Checks all sectors, and returns a copy up to the last one of the journal `number`. That is usually a small part of the file. Sectors
+ * of other journals may be zeros in it.
+ */
+function usedPart(blocks: Iterable<Buffer>, number: number): Buffer {
+  const parts: Buffer[] = [];
+  let [start, copied] = [0, 0];
+  for (const block of blocks) {
+    const used = checkBlock(block, start / SECTOR_BYTES, number);
+    if (used > 0) {
+      parts.push(Buffer.alloc(start - copied), Buffer.from(block.subarray(0, used)));
+      copied = start + used;
+    }
+    start += block.length;
+  }
+  return Buffer.concat(parts);
+}
+
+/**
+ * Checks that each sector is unchanged, at its place from `first` on, and of the journal `number` or an earlier one. Returns the
+ * number of bytes up to the end of that journal's last sector in the block.
+ */
+function checkBlock(block: Buffer, first: number, number: number): number {
+  const view = viewOf(block);
   // Each of these is a call, until V8 has compiled this loop.
-  const { buffer, byteOffset, length } = file;
-  let count = 0;
-  for (let at = 0; at < length; at += SECTOR_BYTES) {
-    const place = at / SECTOR_BYTES;
+  const { buffer, byteOffset, length } = block;
+  let used = 0;
+  for (let at = 0, place = first; at < length; at += SECTOR_BYTES, place++) {
     const isWhole = at + SECTOR_BYTES <= length;
     if (!isWhole || crc32(restOf(buffer, byteOffset + at)) !== view.getUint32(at, true)) {
       throw new JournalFault(`is damaged: sector ${place} does not match its checksum`);
@@ -144,9 +164,9 @@ function checkedSectors(file: Buffer, number: number): Sectors {
     if (found !== place) throw new JournalFault(`has sector ${found} instead of sector ${place}`);
     const journal = view.getUint32(at + 4, true);
     if (!mayHold(journal, number)) throw new JournalFault(otherJournal(place, journal, number));
-    if (journal === number) count = place + 1;
+    if (journal === number) used = at + SECTOR_BYTES;
   }
-  return { view, count };
+  return used;
 }
 
 /** The number of the journal to which a sector belongs. */
