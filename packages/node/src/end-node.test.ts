@@ -5,13 +5,19 @@ import { RemovedError } from "./server/removed.ts";
 
 afterEach(() => vi.useRealTimers());
 
-function ending(saveAtStop: () => Promise<void>, error: Error | null = null) {
+function ending(saveAtStop: () => Promise<void>, error: Error | null = null, cut?: () => Promise<void>) {
   const [close, warn] = [vi.fn(() => Promise.resolve()), vi.fn()];
   const steps: string[] = [];
   const step = (name: string) => async () => void steps.push(await Promise.resolve(name));
   const ended = endNode({
     error,
-    member: { retire: step("retire"), afterRemoval: step("wait"), stop: () => void steps.push("stop"), saveAtStop },
+    member: {
+      retire: step("retire"),
+      afterRemoval: step("wait"),
+      cutBeforeStop: cut ?? step("cut"),
+      stop: () => void steps.push("stop"),
+      saveAtStop,
+    },
     api: { close: step("close the API") } as Api,
     peers: { close: () => Promise.resolve() },
     storage: { close },
@@ -31,6 +37,19 @@ test("a stop gives up saving the state after five seconds, and closes the storag
   expect([await ended, close.mock.calls.length]).toEqual(["stopped", 1]);
 });
 
+test("a stop waits half a second for the cut of the log", async () => {
+  vi.useFakeTimers();
+  const { ended, steps } = ending(
+    () => Promise.resolve(),
+    null,
+    () => new Promise(() => undefined),
+  );
+  await vi.advanceTimersByTimeAsync(499);
+  expect(steps).not.toContain("stop");
+  await vi.advanceTimersByTimeAsync(1);
+  expect([await ended, steps.at(-1)]).toEqual(["stopped", "stop"]);
+});
+
 test("a save that was given up gives no warning when the closed storage refuses it", async () => {
   vi.useFakeTimers();
   const { ended, warn } = ending(
@@ -47,7 +66,7 @@ test("a last save that fails is only a warning", async () => {
 });
 
 test.each([
-  ["is stopped", null, ["retire", "close the API", "stop"]],
+  ["is stopped", null, ["retire", "close the API", "cut", "stop"]],
   ["has failed", new Error("damaged"), ["close the API", "stop"]],
   ["was removed", new RemovedError("00000000000000a1"), ["close the API", "wait", "stop"]],
 ])("the steps of a member that %s", async (_, error, expected) => {

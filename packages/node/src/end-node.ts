@@ -15,9 +15,12 @@ const LAST_FLUSH_MS = 10_000;
 /** How much of that time it waits for its state to be saved. The log has everything, so that only shortens the next start. */
 const LAST_SAVE_MS = 5_000;
 
+/** How long it waits before that for a last cut of its log, which has the same purpose. */
+const LAST_CUT_MS = 500;
+
 type Running = {
   readonly error: Error | null;
-  readonly member: Pick<Member, "retire" | "afterRemoval" | "stop" | "saveAtStop"> | null;
+  readonly member: Pick<Member, "retire" | "afterRemoval" | "cutBeforeStop" | "stop" | "saveAtStop"> | null;
   readonly api: Api | null;
   readonly peers: Pick<Peers, "close">;
   readonly storage: { close(): Promise<void> };
@@ -39,6 +42,9 @@ export async function endNode({
   onFlush,
 }: Running): Promise<NodeEnd> {
   if (error !== null) log.warn({ reason: error.message }, "the node can't continue");
+  const cut = async (): Promise<void> => {
+    if (error === null && member !== null) await endInTime(() => member.cutBeforeStop(), LAST_CUT_MS);
+  };
   await endAll(
     [
       ["handing leadership over", async () => (error === null ? await member?.retire() : undefined)],
@@ -47,6 +53,7 @@ export async function endNode({
         "refusing forwarded writes",
         async () => (error instanceof RemovedError ? await member?.afterRemoval() : undefined),
       ],
+      ["cutting the log", cut],
       ["stopping the member", () => member?.stop()],
       ["closing the connections to peers", () => peers.close()],
     ],

@@ -70,6 +70,8 @@ const PAUSE_TIMES = 2;
 /** After this time without commands, the state is saved for the next start. */
 const IDLE_MS = 3_000;
 const IDLE_CHANGES_MIN = 500;
+/** A save at a stop delays no command, and a start applies commands slowly, since V8 has not compiled that code yet. */
+const STOP_CHANGES_MIN = 100;
 
 export class Compaction {
   readonly #limits: CompactionLimits;
@@ -124,7 +126,7 @@ export class Compaction {
 
   /** Whether a member that stops should save its state, whatever that costs: its next start would have much to apply. */
   get isDueAtStop(): boolean {
-    return this.#since(this.#saved).changes >= CHANGES_MIN;
+    return this.#since(this.#saved).changes >= STOP_CHANGES_MIN;
   }
 
   /** The data to keep about a state that is being saved. */

@@ -75,6 +75,7 @@ function follower(
     pending: 0,
     isHung: false,
     stop: () => undefined,
+    cutBeforeStop: () => Promise.resolve(),
     saveAtStop: () => Promise.resolve(),
   };
   const member = new Member({

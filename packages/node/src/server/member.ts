@@ -365,6 +365,10 @@ export class Member implements Backend {
     if (this.#hasLed) await this.#untilOthersKnow(this.#options.electionMs);
   }
 
+  cutBeforeStop(): Promise<void> {
+    return this.#replication.cutBeforeStop();
+  }
+
   stop(): void {
     this.#lessor.stop();
     this.#leases.stop();

@@ -96,6 +96,8 @@ export type Replication = {
   readonly view: ProtocolView;
   readonly pending: number;
   readonly isHung: boolean;
+  /** A member without others saves its state and cuts its log there, so that its next start need not read the log. */
+  cutBeforeStop(): Promise<void>;
   stop(): void;
   /** Call it after `stop`. Saves the state if that makes the next start much shorter. */
   saveAtStop(): Promise<void>;

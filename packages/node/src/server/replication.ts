@@ -11,6 +11,7 @@
  */
 // Long for a reason: what the rest of the node asks of the protocol goes through this one class.
 
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { isRecord, isTotalOrderOutput, replica } from "@quorate/core";
 import type { Applied, NodeId, Plain, Protocol, Replica, Signature, State } from "@quorate/core";
 import type { TotalOrderProtocol, TotalOrderView } from "@quorate/core";
@@ -428,7 +429,15 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   async saveAtStop(): Promise<void> {
-    if (!this.#shell.isHung && isSwept(this.store)) await this.#saver.saveAtStop(() => this.#checkpoint());
+    if (!this.#shell.isHung) await this.#saver.saveAtStop(() => (isSwept(this.store) ? this.#checkpoint() : null));
+  }
+
+  async cutBeforeStop(): Promise<void> {
+    if (this.followers()?.length !== 0) return;
+    await this.saveAtStop();
+    this.#cutIfDue(this.followers());
+    // The protocol gets the request in the next turn, and `stop` writes the result.
+    await nextTurn();
   }
 
   /** Null if the disk hangs, since another member may lead by now. */
@@ -524,11 +533,15 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // Entries that are about to be removed should not be written.
     if (!isSwept(this.store)) return;
     const followers = this.followers();
+    this.#cutIfDue(followers);
+    this.#saver.saveIfDue(() => this.#checkpoint(), followers, diskSizeOf(this.store));
+  }
+
+  #cutIfDue(followers: readonly Follower[] | null): void {
     // A cut makes the transfer of a snapshot begin again, so whoever may be sending one has to look at the others.
     const peers = this.#options.runnable.peers?.(this.#config, stateOf(this.#shell.state));
     const cut = this.#saver.cut(peers ?? followers);
     if (cut !== null) this.#request({ type: "compact", index: cut.applied, chunks: cut.chunks });
-    this.#saver.saveIfDue(() => this.#checkpoint(), followers, diskSizeOf(this.store));
   }
 
   #checkpoint(): Checkpoint {

@@ -181,8 +181,8 @@ test("a cheap save is not put off because its changes have moved values into the
 });
 
 test.each([
-  { later: 4_999, saved: [1] },
-  { later: 5_000, saved: [1, 2] },
+  { later: 99, saved: [1] },
+  { later: 100, saved: [1, 2] },
 ])("a stop waits for the save under way, and after $later more changes has saved $saved", async ({ later, saved }) => {
   const ended: number[] = [];
   let isSaving = false;

@@ -134,15 +134,19 @@ export class StateSaver {
   /** Saves the present state, if it is time. `followers` is as for `cut`, and `stateBytes` is the size of all its pages. */
   saveIfDue(present: () => Checkpoint, followers: readonly Follower[] | null, stateBytes: number): void {
     const { storage, limits, clock, onFailure } = this.#options;
-    const begun = clock.now();
     // A state this small can't exceed the limit for unsaved pages. Saving it early would only repeat writes of the same pages.
     const isSmall = stateBytes < limits.changedBytes * UNSAVED_TIMES;
     const isAlone = followers?.length === 0;
     // What was moved into the history only counts against the memory. The cheap saves that keep a start short go on.
     const isFull = !isSmall && storage.changedBytes + this.#archived >= limits.changedBytes;
     const changedBytes = isFull ? limits.changedBytes : storage.changedBytes;
-    if (this.#saving !== null || !this.#compaction.isDue(begun, changedBytes, { isAlone, isSmall })) return;
-    const checkpoint = present();
+    if (this.#saving !== null || !this.#compaction.isDue(clock.now(), changedBytes, { isAlone, isSmall })) return;
+    this.#save(present()).catch(onFailure);
+  }
+
+  #save(checkpoint: Checkpoint): Promise<void> {
+    const { storage, clock } = this.#options;
+    const begun = clock.now();
     const mark = this.#compaction.mark(checkpoint);
     this.#archived = 0;
     this.#relievedAt = this.#compaction.appliedBytes;
@@ -152,13 +156,17 @@ export class StateSaver {
       this.#savedAt = clock.now();
       this.#compaction.onSaved(mark, this.#savedAt - begun);
     });
-    this.#saving.catch(onFailure);
+    return this.#saving;
   }
 
-  /** Finishes the save under way, and saves the last state if the next start would have much to apply. */
-  async saveAtStop(last: () => Checkpoint): Promise<void> {
-    await this.#saving;
-    if (this.#compaction.isDueAtStop) await this.#options.storage.save(last());
+  /**
+   * Finishes the save under way, and saves the last state if the next start would have much to apply. `last` returns null if it
+   * can't be saved.
+   */
+  async saveAtStop(last: () => Checkpoint | null): Promise<void> {
+    while (this.#saving !== null) await this.#saving;
+    const checkpoint = this.#compaction.isDueAtStop ? last() : null;
+    if (checkpoint !== null) await this.#save(checkpoint);
   }
 
   /**

@@ -34,6 +34,8 @@ export type Numbers = {
 
 /** The number of obsolete entries that each write removes. Removing all at once would delay everything else. */
 const REMOVED_MAX = 500;
+/** The same for closing. */
+const REMOVED_LAST_MAX = 20_000;
 
 /** The operations that update `held` to `parts`, and the database's parts afterwards. Empty if nothing changes. */
 export function difference(
@@ -67,9 +69,16 @@ export function completesCut(before: Held, after: Held): boolean {
   return after.left === null && (before.left !== null || isCut);
 }
 
+/** The removals that no later write can do. The next start would have to read these entries. The head need not change for this. */
+export function lastRemovals({ left }: Held): readonly Operation[] {
+  const operations: Operation[] = [];
+  removePortion(left, REMOVED_LAST_MAX, operations);
+  return operations;
+}
+
 /** Returns the entries before the log's first that are still to be removed. */
 function changeLog(held: Held, after: Log<Plain>, operations: Operation[]): Span | null {
-  const left = removePortion(obsoleteIn(held, after, operations), operations);
+  const left = removePortion(obsoleteIn(held, after, operations), REMOVED_MAX, operations);
   const { log: before } = held;
   if (before === after) return left;
   const last = log.lastIndex(before);
@@ -97,9 +106,9 @@ function obsoleteIn({ log: before, left }: Held, after: Log<Plain>, operations: 
   return isMore ? obsolete : null;
 }
 
-function removePortion(obsolete: Span | null, operations: Operation[]): Span | null {
+function removePortion(obsolete: Span | null, most: number, operations: Operation[]): Span | null {
   if (obsolete === null) return null;
-  const portion = { from: obsolete.from, through: Math.min(obsolete.through, obsolete.from + REMOVED_MAX - 1) };
+  const portion = { from: obsolete.from, through: Math.min(obsolete.through, obsolete.from + most - 1) };
   removeEntries(portion, operations);
   return portion.through === obsolete.through ? null : { from: portion.through + 1, through: obsolete.through };
 }

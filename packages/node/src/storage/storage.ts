@@ -6,7 +6,7 @@ import { readContents, STORE_VERSION } from "./contents.ts";
 import type { Contents, Marker } from "./contents.ts";
 import { openDatabase, sizeOf } from "./database.ts";
 import type { Operation, Records } from "./database.ts";
-import { completesCut, difference } from "./difference.ts";
+import { completesCut, difference, lastRemovals } from "./difference.ts";
 import type { Numbers } from "./difference.ts";
 import { StorageError, systemError } from "./error.ts";
 import { DATABASE_FILES } from "./file-names.ts";
@@ -181,7 +181,7 @@ async function start<D>(
       await pages.close();
       // The caller of `save` gets its error.
       await saving.catch(() => undefined);
-      await opened.close();
+      await opened.close(writer.held === null ? [] : lastRemovals(writer.held));
     } finally {
       await release();
     }

@@ -34,6 +34,11 @@ export class Writer<D> {
     return this.#written;
   }
 
+  /** The content of the disk. Null after a failed write, which may have changed it. */
+  get held(): Held | null {
+    return this.#failure === null ? this.#held : null;
+  }
+
   /** Writes the last state again, unless another write is in progress, because data that are written with it have changed. */
   async again(): Promise<void> {
     if (this.#written === null || this.#running !== null || this.#isEnded) return;

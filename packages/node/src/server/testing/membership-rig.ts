@@ -95,6 +95,7 @@ export class Rig {
       pending: 0,
       isHung: false,
       stop: () => undefined,
+      cutBeforeStop: () => Promise.resolve(),
       saveAtStop: () => Promise.resolve(),
     };
     this.membership = new Membership({

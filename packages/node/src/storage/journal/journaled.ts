@@ -120,13 +120,16 @@ export class JournaledDatabase implements Database {
   /**
    * Afterwards the database contains everything, if nothing has failed.
    *
+   * @param last further operations, on which nothing depends: they are left out after a failure
    * @throws StorageError (by rejection) after a failure that no commit has reported. Acknowledged data are in the journals.
    */
-  async close(): Promise<void> {
+  async close(last: readonly Operation[] = []): Promise<void> {
     try {
       await this.#transfer;
       if (!this.#isTold) this.#demandSound();
-      if (this.#failure === null && this.#pending.length > 0) await this.#give(this.#begin(this.#number + 1));
+      if (this.#failure !== null) return;
+      if (this.#pending.length > 0) await this.#give([...this.#begin(this.#number + 1), ...last]);
+      else if (last.length > 0) await this.#database.commit(last);
     } finally {
       for (const file of this.#files) file.close();
       await this.#database.close();
