@@ -26,7 +26,7 @@ const MODULES = {
   },
 };
 
-/** A function, as `packages/node/bin/stored-code.mjs` calls it. Comments and spaces take time at each start. */
+/** A function, as `packages/node/bin/stored-code.cjs` calls it. Comments and spaces take time at each start. */
 const SCRIPT = {
   format: "cjs",
   outExtension: { ".js": ".cjs" },

@@ -4,12 +4,11 @@ import * as module from "node:module";
 
 // `import` would build a second form of each of Node's modules, and load all its optional parts for that.
 const require = module.createRequire(import.meta.url);
-const { createHash, randomUUID } = require("node:crypto");
+const { randomUUID } = require("node:crypto");
 const {
   existsSync,
   mkdirSync,
   readdirSync,
-  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -18,32 +17,13 @@ const {
 } = require("node:fs");
 const { dirname, join } = require("node:path");
 const { fileURLToPath, pathToFileURL } = require("node:url");
-
-const ROOT = fileURLToPath(new URL("..", import.meta.url));
-const CACHE = join(ROOT, "node_modules/.cache/quorate");
+const { CACHE, currentModules, hashOf, readRecord, ROOT } = require("./build-record.cjs");
 
 /** The files that decide what a build looks like. */
-const TOOLS = ["tools/compiled.mjs", "tools/bundle.mjs"];
+const TOOLS = ["tools/compiled.mjs", "tools/build-record.cjs", "tools/bundle.mjs"];
 
 /** A replaced build is kept for this time, since commands that run may still load parts of it. */
 const KEPT_MS = 3_600_000;
-
-/** Files that were changed in this time are read again, whatever their stamps are. */
-const SETTLED_MS = 1_000;
-
-/**
- * Runs a command's source, with everything that it imports, as one script. Returns its exports. Error stacks show the lines of the
- * script: loading all source maps takes a tenth of a member's start.
- *
- * @param {string} source a URL
- * @param {(file: string) => object} runScript
- */
-export async function runSource(source, runScript) {
-  const script = await compiledScript("run", source);
-  if (script !== null) return runScript(script);
-  (await import("tsx/esm/api")).register();
-  return await import(source);
-}
 
 /**
  * The file of a script that contains a source and everything that it imports, as `bundleScript` makes it. Null as for
@@ -91,82 +71,13 @@ async function install() {
 async function compiled(name, sources, isScript) {
   const missing = sources.find((source) => !existsSync(fileURLToPath(source)));
   if (missing !== undefined) throw new Error(`${fileURLToPath(missing)} is to be compiled, but does not exist.`);
+  const current = currentModules(name, sources);
+  if (current !== null) return current;
   const folder = join(CACHE, name);
-  const record = readRecord(folder);
-  if (record !== null && isCurrent(folder, record) && sources.every((source) => source in record.modules))
-    return record.modules;
   try {
-    return await build(folder, sources, record, isScript);
+    return await build(folder, sources, readRecord(folder), isScript);
   } catch {
     return {};
-  }
-}
-
-function readRecord(folder) {
-  try {
-    return JSON.parse(readFileSync(join(folder, "build.json"), "utf8"));
-  } catch {
-    return null;
-  }
-}
-
-function isCurrent(folder, record) {
-  const { root, files, hash, stamp, sizes } = record;
-  // Other versions of this file may have other records.
-  if (root !== ROOT || !Array.isArray(files) || sizes === undefined || !isWhole(sizes)) return false;
-  // Reading hundreds of files takes longer than the rest of a short command.
-  const found = stampOf(files);
-  if (found !== null && found === stamp) return true;
-  if (hash !== hashOf(files)) return false;
-  // A file that changes while it is read has another stamp the next time.
-  if (found !== null) writeRecord(folder, { ...record, stamp: found });
-  return true;
-}
-
-/** Files of a build may be missing, or empty if the machine lost its power just after they were written. */
-function isWhole(sizes) {
-  return Object.entries(sizes).every(
-    ([file, bytes]) => statSync(join(ROOT, file), { throwIfNoEntry: false })?.size === bytes,
-  );
-}
-
-/** Changes whenever a file does. Null if one was changed just now, since it could change again within the clock's precision. */
-function stampOf(files) {
-  const settled = Date.now() - SETTLED_MS;
-  // Turning so many numbers into text would take longer than getting them.
-  const numbers = [];
-  for (const file of files) {
-    const { ino, size, mtimeMs, ctimeMs } = statSync(ROOT + file, { throwIfNoEntry: false }) ?? {};
-    if (ctimeMs > settled || mtimeMs > settled) return null;
-    numbers.push(ino, size, mtimeMs, ctimeMs);
-  }
-  return createHash("sha256").update(new Float64Array(numbers)).digest("hex");
-}
-
-/** Other processes see the old record or the new one, never a part of it. */
-function writeRecord(folder, record) {
-  const file = join(folder, `stamp-${process.pid}.json`);
-  try {
-    writeFileSync(file, JSON.stringify(record));
-    renameSync(file, join(folder, "build.json"));
-  } catch {
-    // The folder may belong to another user. The next command then reads the files again.
-    rmSync(file, { force: true });
-  }
-}
-
-/** @param texts the content of files that have been read already */
-function hashOf(files, texts = new Map()) {
-  const hash = createHash("sha256");
-  for (const file of files) hash.update(`\0${file}\0`).update(texts.get(file) ?? textOf(file));
-  return hash.digest("hex");
-}
-
-function textOf(file) {
-  try {
-    return readFileSync(join(ROOT, file));
-  } catch {
-    return "";
   }
 }
 

@@ -45,7 +45,7 @@ describe.skipIf(!hasScript)("after its terminal was closed", () => {
   test("a member, which has written readable lines there, stops as usual", async () => {
     const [peer = 0] = await freePorts(1);
     const urls = ["--listen-peer-urls", `http://127.0.0.1:${peer}`, "--listen-client-urls", "http://127.0.0.1:0"];
-    const words = [join(PACKAGES, "node/bin/quorate.mjs"), "serve", "--name", "a", ...urls];
+    const words = [join(PACKAGES, "node/bin/quorate.cjs"), "serve", "--name", "a", ...urls];
     const { shown, code } = await interruptedWithoutTerminal(words, /serving/);
     expect(shown).toMatch(/^[^{]*\bstarting\b/);
     expect(code).toBe(0);

@@ -19,6 +19,7 @@ import { expect, test } from "vitest";
 import { plant } from "./repository/fixture.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
+const TOOLS = ["tools/build-record.cjs", "tools/bundle.mjs", "tools/compiled.mjs", "tools/run-source.cjs"];
 
 class Clone {
   readonly root: string;
@@ -26,12 +27,11 @@ class Clone {
   constructor(word: string) {
     this.root = realpathSync(
       plant({
-        "tools/compiled.mjs": readFileSync(join(ROOT, "tools/compiled.mjs"), "utf8"),
-        "tools/bundle.mjs": readFileSync(join(ROOT, "tools/bundle.mjs"), "utf8"),
-        "stored-code.mjs": readFileSync(join(ROOT, "packages/node/bin/stored-code.mjs"), "utf8"),
+        ...Object.fromEntries(TOOLS.map((file) => [file, readFileSync(join(ROOT, file), "utf8")])),
+        "stored-code.cjs": readFileSync(join(ROOT, "packages/node/bin/stored-code.cjs"), "utf8"),
         "start.mjs": `
-          import { runStored } from "./stored-code.mjs";
-          import { runSource } from "./tools/compiled.mjs";
+          import { runStored } from "./stored-code.cjs";
+          import { runSource } from "./tools/run-source.cjs";
           await runSource(new URL("main.ts", import.meta.url).href, runStored);
         `,
         "package.json": `{ "type": "module" }`,
@@ -188,6 +188,7 @@ test("a build that was not wholly on the disk when the machine lost its power is
 });
 
 test.each([
+  ["run", "packages/node/bin/quorate.cjs", "packages/node/src/cli/main.ts"],
   ["run", "packages/node/bin/quorate.mjs", "packages/node/src/cli/main.ts"],
   ["check", "packages/checker/bin/check.mjs", "packages/checker/src/cli/main.ts"],
 ])("the build named %s is that of %s", (name, command, main) => {

@@ -23,7 +23,7 @@ function runWithFull(stream: "stdout" | "stderr", command: string, words: readon
 
 describe.skipIf(process.platform !== "linux").each([
   { command: "checker/bin/check.mjs", code: 153 },
-  { command: "node/bin/quorate.mjs", code: 74 },
+  { command: "node/bin/quorate.cjs", code: 74 },
 ])("$command", ({ command, code }) => {
   test("says in one line that standard output can't be written", () => {
     const { status, stderr } = runWithFull("stdout", command, ["--help"]);

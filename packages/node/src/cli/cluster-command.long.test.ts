@@ -94,7 +94,7 @@ test("a program that starts a member still gets the message `listening` first", 
   const [clients, peers, metrics] = (await freePorts(3)).map((port) => `http://127.0.0.1:${port}`);
   const flags = Object.entries({ "client-urls": clients, "peer-urls": peers, "metrics-urls": metrics });
   const words = ["serve", "--data-dir", "forked", ...flags.map(([flag, url]) => `--listen-${flag}=${url}`)];
-  const command = new URL("../../bin/quorate.mjs", import.meta.url);
+  const command = new URL("../../bin/quorate.cjs", import.meta.url);
   const child = fork(command, words, { cwd: workplace.folder, execArgv: [], env: {}, stdio: "ignore" });
   const ended = once(child, "exit");
   onTestFinished(async () => {

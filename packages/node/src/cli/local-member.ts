@@ -26,7 +26,7 @@ export type LocalUrls = { readonly clientUrl: string; readonly metricsUrl: strin
 /** A member's second message, once it has its ports. The user's flags may replace the planned ones, also by port 0. */
 const listening = z.object({ clients: z.tuple([z.string()], z.string()), metrics: z.tuple([z.string()], z.string()) });
 
-const COMMAND = fileURLToPath(new URL("../../bin/quorate.mjs", import.meta.url));
+const COMMAND = fileURLToPath(new URL("../../bin/quorate.cjs", import.meta.url));
 const COLOURS = [pc.cyan, pc.magenta, pc.yellow, pc.blue, pc.green];
 const PROBE_MS = 100;
 /** A member that has not stopped by then is killed. */

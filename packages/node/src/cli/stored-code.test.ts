@@ -1,4 +1,4 @@
-/** Tests `bin/stored-code.mjs` with a small script. */
+/** Tests `bin/stored-code.cjs` with a small script. */
 
 import { spawnSync } from "node:child_process";
 import {
@@ -18,7 +18,7 @@ import { fileURLToPath } from "node:url";
 import { crc32 } from "node:zlib";
 import { afterAll, expect, test } from "vitest";
 
-const TOOL = fileURLToPath(new URL("../../bin/stored-code.mjs", import.meta.url));
+const TOOL = fileURLToPath(new URL("../../bin/stored-code.cjs", import.meta.url));
 
 /** Runs the script, and ends when all is stored. */
 const UNTIL_STORED = `

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
-const COMMAND = fileURLToPath(new URL("../../../bin/quorate.mjs", import.meta.url));
+const COMMAND = fileURLToPath(new URL("../../../bin/quorate.cjs", import.meta.url));
 
 /** A command's output, and how it ended. */
 export type Ended = {

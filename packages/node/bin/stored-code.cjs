@@ -1,11 +1,10 @@
 // Runs a script with the compiled form of its functions, which an earlier run has stored beside it. Otherwise V8 would compile them
 // again, which takes a fifth of a member's start. Node itself can only store those of modules, and only from version 22.1 on.
-import { createRequire } from "node:module";
+"use strict";
 
-// `import` takes longer, see `quorate.mjs`.
-const require = createRequire(import.meta.url);
 const { closeSync, fstatSync, openSync, readFileSync, rmSync, statSync } = require("node:fs");
 const { rename, writeFile } = require("node:fs/promises");
+const { createRequire } = require("node:module");
 const { dirname, join } = require("node:path");
 const { setTimeout: sleep } = require("node:timers/promises");
 const { pathToFileURL } = require("node:url");
@@ -27,17 +26,13 @@ const OTHER_WRITERS = 0o022;
  *
  * @param {string} file
  */
-export function runStored(file) {
+function runStored(file) {
   // V8 can use only what the same version has stored with the same settings on a similar processor.
   const tag = cachedDataVersionTag();
   const stored = `${file}.${tag}.code`;
-  const source = readFileSync(file);
-  // V8 itself only compares the length of the script.
-  const checksum = crc32(source);
-  const code = readCode(stored, file, checksum);
-  const script = new Script(source.latin1Slice(), { filename: file, cachedData: code });
+  const { script, checksum, hasCode } = load(file, stored);
   const module = { exports: {} };
-  const isToBeStored = (code === undefined || script.cachedDataRejected) && isOwn(file);
+  const isToBeStored = !hasCode && isOwn(file);
   const endKeeping = isToBeStored ? keepFunctions(tag) : () => undefined;
   script.runInThisContext()(createRequire(file), module, module.exports, placeIn(dirname(file)));
   if (isToBeStored) {
@@ -45,6 +40,16 @@ export function runStored(file) {
     storeWhenWarm(stored, script, checksum, tag, endKeeping, module.exports).catch(() => undefined);
   }
   return module.exports;
+}
+
+/** The script with its stored code. The buffers of both files are garbage before it runs, so it can use their memory. */
+function load(file, stored) {
+  const source = readFileSync(file);
+  // V8 itself only compares the length of the script.
+  const checksum = crc32(source);
+  const code = readCode(stored, file, checksum);
+  const script = new Script(source.latin1Slice(), { filename: file, cachedData: code });
+  return { script, checksum, hasCode: code !== undefined && !script.cachedDataRejected };
 }
 
 /**
@@ -110,3 +115,5 @@ async function storeWhenWarm(stored, script, checksum, tag, endKeeping, { servin
     rmSync(temporary, { force: true });
   }
 }
+
+module.exports = { runStored };
