@@ -14,7 +14,7 @@ import { revisionIn, snapshot } from "./requests.ts";
 import type { Call } from "./requests.ts";
 import { Servers } from "./servers.ts";
 import type { Kind } from "./servers.ts";
-import { watchStolenTime } from "./stolen-time.ts";
+import { medianStart, started } from "./starts.ts";
 
 /** How much data the jobs have. */
 export type Data = { readonly keys: number; readonly valueBytes: number; readonly heapMiB?: number };
@@ -28,6 +28,8 @@ const STRIDE = { read: 6_007, write: 7_919 };
 const SNAPSHOTS = 10;
 /** Before a whole cluster is killed, it gets transactions that write this share of the keys so many times. */
 const REWRITES = { share: 1 / 20, times: 12, putsAtOnce: 10 };
+/** Shows what each start costs, so it has the same few keys in each run. */
+const SMALL_START = { name: "start with 10,000 keys after a stop", keys: 10_000, valueBytes: 100 };
 
 function keyOf(number: number): string {
   return `job/${String(number).padStart(9, "0")}`;
@@ -94,10 +96,13 @@ export async function runJobs(data: Data, kinds: readonly Kind[], directoryOf: (
         print(lineOf(kind, name, await observed(servers, 0, 0, () => run(servers, data))));
       }
       say(`${kind}: start after kill -9`);
-      print(lineOf(kind, "start after kill -9", await started(servers)));
+      print(lineOf(kind, "start after kill -9", await started(servers, "SIGKILL")));
     } finally {
       await servers.close();
     }
+    say(`${kind}: ${SMALL_START.name}`);
+    const small = await medianStart(kind, () => directoryOf(kind), putAllOf(SMALL_START, SMALL_START.keys, 1));
+    print(lineOf(kind, SMALL_START.name, small));
     for (const [name, seen] of await caughtUp(kind, directoryOf(kind), data)) print(lineOf(kind, name, seen));
     for (const [name, seen] of await allKilled(kind, directoryOf(kind), data)) print(lineOf(kind, name, seen));
   }
@@ -105,26 +110,6 @@ export async function runJobs(data: Data, kinds: readonly Kind[], directoryOf: (
 
 function heapOf({ heapMiB }: Data): { readonly heapMiB?: number } {
   return heapMiB === undefined ? {} : { heapMiB };
-}
-
-/** Kills all members, and waits until each of them serves again. Observes the one that takes the most processor time. */
-async function started(servers: Servers): Promise<Observed> {
-  const places = [...servers.endpoints.keys()];
-  await Promise.all(places.map((place) => servers.kill(place)));
-  const [start, stolenPercent] = [performance.now(), watchStolenTime()];
-  for (const place of places) servers.restart(place);
-  for (const endpoint of servers.endpoints) while (!(await isServing([endpoint]))) await pause(20);
-  const seconds = (performance.now() - start) / 1_000;
-  const [busiest = 0] = places.toSorted((a, b) => servers.processorSeconds(b) - servers.processorSeconds(a));
-  return {
-    seconds,
-    processorSeconds: servers.processorSeconds(busiest),
-    pauseMs: null,
-    turnMs: await servers.longestTurnMs(busiest),
-    memory: servers.memoryOf(busiest),
-    stolenPercent: stolenPercent(),
-    error: null,
-  };
 }
 
 /** A member of three comes back when the others' logs no longer have what it missed, so that it needs a snapshot. */
@@ -184,16 +169,9 @@ async function allKilled(kind: Kind, directory: string, data: Data): Promise<rea
     say(`${kind}: all three start after kill -9`);
     return [
       ["three write a twentieth 12 times", writing],
-      ["all three start after kill -9", await started(servers)],
+      ["all three start after kill -9", await started(servers, "SIGKILL")],
     ];
   } finally {
     await servers.close();
   }
-}
-
-function isServing(endpoints: readonly string[]): Promise<boolean> {
-  return once(endpoints, get("other", false)).then(
-    () => true,
-    () => false,
-  );
 }

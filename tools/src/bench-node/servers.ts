@@ -38,7 +38,7 @@ type Member = {
 /** The unit in which Linux counts processor time, on all machines. */
 const TICKS_PER_SECOND = 100;
 
-const BINARY = fileURLToPath(new URL("../../../packages/node/bin/quorate.mjs", import.meta.url));
+const BINARY = fileURLToPath(new URL("../../../packages/node/bin/quorate.cjs", import.meta.url));
 
 export class Servers {
   readonly kind: Kind;
@@ -125,12 +125,12 @@ export class Servers {
     return [...this.endpoints.slice(place), ...this.endpoints.slice(0, place)];
   }
 
-  async kill(place: number): Promise<void> {
+  async kill(place: number, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
     const member = this.#members[place];
     if (member?.process === null || member?.process === undefined) return;
     const child = member.process;
     const ended = new Promise((resolve) => child.once("exit", resolve));
-    child.kill("SIGKILL");
+    child.kill(signal);
     await ended;
     member.process = null;
   }
