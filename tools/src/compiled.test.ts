@@ -198,3 +198,11 @@ test.each([
   const record = readFileSync(join(ROOT, "node_modules/.cache/quorate", name, "build.json"), "utf8");
   expect(record).toContain(pathToFileURL(join(ROOT, main)).href);
 });
+
+test("a script that imports the former start file goes on when the command has ended", () => {
+  const script = `
+    await import(${JSON.stringify(pathToFileURL(join(ROOT, "packages/node/bin/quorate.mjs")).href)});
+    process.exit();`;
+  const wrapper = join(plant({ "wrapper.mjs": script }), "wrapper.mjs");
+  expect(spawnSync(process.execPath, [wrapper, "snapshot", "status", wrapper]).status).toBe(65);
+});

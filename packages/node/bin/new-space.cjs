@@ -1,8 +1,9 @@
 // Spares a member's start a full garbage collection, which takes a tenth of its processor time and frees little.
 //
-// V8 lowers the limit for its first full collection each time it collects new objects. These have only 1 MiB at first, so the limit is
-// soon below the buffer of 16 MiB that LMDB allocates. Only Node's command line can set a larger size, and with a flag there
-// Node can't use the compiled form of its own modules. But V8 enlarges the space when as much as it holds has survived.
+// Each time V8 collects new objects, it lowers the heap size at which its first full collection begins. The space for new objects
+// has only 1 MiB at first, so this happens often, and LMDB's buffer of 16 MiB then exceeds that size. A flag on Node's command line could
+// set a larger space, but Node could then not use the compiled form of its own modules. So this file makes V8 enlarge the space,
+// which it does once 1 MiB of new objects have survived.
 "use strict";
 
 const { setFlagsFromString } = require("node:v8");

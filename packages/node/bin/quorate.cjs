@@ -45,6 +45,6 @@ function onUnfinished() {
 }
 
 process.on("beforeExit", onUnfinished);
-void start()
+exports.ended = start()
   .then(({ ended }) => ended)
   .then(() => process.off("beforeExit", onUnfinished));

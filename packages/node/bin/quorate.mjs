@@ -2,4 +2,4 @@
 // The former name of `quorate.cjs`, which services and scripts may have in their command lines.
 import { createRequire } from "node:module";
 
-createRequire(import.meta.url)("./quorate.cjs");
+await createRequire(import.meta.url)("./quorate.cjs").ended;
