@@ -50,6 +50,21 @@ test("a stop waits half a second for the cut of the log", async () => {
   expect([await ended, steps.at(-1)]).toEqual(["stopped", "stop"]);
 });
 
+test("a stop on a disk that does not answer takes ten seconds in all", async () => {
+  vi.useFakeTimers();
+  const never = () => new Promise<void>(() => undefined);
+  const { ended, close } = ending(never, null, never);
+  close.mockImplementation(never);
+  await vi.advanceTimersByTimeAsync(10_000);
+  expect(await Promise.race([ended, Promise.resolve("waits")])).toBe("hung");
+});
+
+test("a save that has failed before the cut is not tried again", async () => {
+  const full = () => Promise.reject(new Error("full"));
+  const { ended, warn } = ending(full, null, full);
+  expect([await ended, warn.mock.calls]).toEqual(["stopped", [[{ reason: "full" }, "cutting the log has failed"]]]);
+});
+
 test("a save that was given up gives no warning when the closed storage refuses it", async () => {
   vi.useFakeTimers();
   const { ended, warn } = ending(

@@ -15,7 +15,7 @@ const LAST_FLUSH_MS = 10_000;
 /** How much of that time it waits for its state to be saved. The log has everything, so that only shortens the next start. */
 const LAST_SAVE_MS = 5_000;
 
-/** How long it waits before that for a last cut of its log, which has the same purpose. */
+/** How much of it goes to a last cut of its log, which has the same purpose. */
 const LAST_CUT_MS = 500;
 
 type Running = {
@@ -42,8 +42,16 @@ export async function endNode({
   onFlush,
 }: Running): Promise<NodeEnd> {
   if (error !== null) log.warn({ reason: error.message }, "the node can't continue");
+  /** Null after a failure, since the state is not saved then. */
+  let saver = error === null ? member : null;
+  let leftMs = LAST_FLUSH_MS;
   const cut = async (): Promise<void> => {
-    if (error === null && member !== null) await endInTime(() => member.cutBeforeStop(), LAST_CUT_MS);
+    try {
+      if (!(await endInTime(async () => await saver?.cutBeforeStop(), LAST_CUT_MS))) leftMs -= LAST_CUT_MS;
+    } catch (failure) {
+      saver = null;
+      throw failure;
+    }
   };
   await endAll(
     [
@@ -61,7 +69,7 @@ export async function endNode({
   );
   onFlush(true);
   const save = async (): Promise<void> => {
-    if (error !== null || member === null || (await endInTime(() => member.saveAtStop(), LAST_SAVE_MS))) return;
+    if (await endInTime(async () => await saver?.saveAtStop(), LAST_SAVE_MS)) return;
     log.info({}, "saving the state takes too long; nothing is lost, but the next start has more to apply");
   };
   const closeFiles = () =>
@@ -73,7 +81,7 @@ export async function endNode({
       ],
       log,
     );
-  const isInTime = await endInTime(closeFiles, LAST_FLUSH_MS);
+  const isInTime = await endInTime(closeFiles, leftMs);
   if (!isInTime) return "hung";
   onFlush(false);
   return "stopped";

@@ -124,9 +124,12 @@ export class Compaction {
     return now - (this.#firstAppliedAt ?? now) >= Math.max(PERIOD_MS, this.#savingMs * PERIOD_TIMES);
   }
 
-  /** Whether a member that stops should save its state, whatever that costs: its next start would have much to apply. */
-  get isDueAtStop(): boolean {
-    return this.#since(this.#saved).changes >= STOP_CHANGES_MIN;
+  /**
+   * Whether a member that stops should save its state, since its next start would have much to apply. On a slow disk, that takes longer
+   * than applying few changes, and a stop has little time.
+   */
+  isDueAtStop(isDiskSlow: boolean): boolean {
+    return this.#since(this.#saved).changes >= (isDiskSlow ? CHANGES_MIN : STOP_CHANGES_MIN);
   }
 
   /** The data to keep about a state that is being saved. */

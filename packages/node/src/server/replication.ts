@@ -220,6 +220,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
         listener.onPause(ms);
       },
       onFlush: (ms) => {
+        this.#saver.onFlush(ms);
         listener.onFlush(ms);
       },
       onFailure,

@@ -181,9 +181,11 @@ test("a cheap save is not put off because its changes have moved values into the
 });
 
 test.each([
-  { later: 99, saved: [1] },
-  { later: 100, saved: [1, 2] },
-])("a stop waits for the save under way, and after $later more changes has saved $saved", async ({ later, saved }) => {
+  { later: 99, flushMs: 1, saved: [1] },
+  { later: 100, flushMs: 999, saved: [1, 2] },
+  { later: 4_999, flushMs: 1_000, saved: [1] },
+  { later: 5_000, flushMs: 1_000, saved: [1, 2] },
+])("a stop finishes a save; $later more changes, flush of $flushMs ms: $saved", async ({ later, flushMs, saved }) => {
   const ended: number[] = [];
   let isSaving = false;
   const { saver } = busy(async ({ applied }) => {
@@ -196,6 +198,7 @@ test.each([
   saver.onApplied("first", 10_000);
   saver.saveIfDue(() => ({ applied: 1, chunks: [] }), null, 10 * LIMIT);
   saver.onApplied("second", later);
+  saver.onFlush(flushMs);
   await saver.saveAtStop(() => ({ applied: 2, chunks: [] }));
   expect(ended).toEqual(saved);
 });

@@ -39,6 +39,9 @@ const RELEASED_MS = 500;
 /** After a chunk of its snapshot was sent, the log is not cut early for so many election timeouts: the transfer would begin again. */
 const SENDING_TIMES = 30;
 
+/** A disk counts as slow if its last write took this time. */
+const SLOW_FLUSH_MS = 1_000;
+
 export class StateSaver {
   readonly #options: StateSaverOptions;
   readonly #compaction: Compaction;
@@ -59,6 +62,7 @@ export class StateSaver {
   #savedAt: number | null = null;
   /** When a chunk of this member's snapshot was last sent. */
   #chunkSentAt = -Infinity;
+  #isDiskSlow = false;
 
   constructor(options: StateSaverOptions) {
     this.#options = options;
@@ -95,6 +99,11 @@ export class StateSaver {
   /** With some protocols a member that does not lead sends snapshots too, and does not know what their receivers lack. */
   onChunkSent(): void {
     this.#chunkSentAt = this.#options.clock.now();
+  }
+
+  /** A write of the log has taken this time. */
+  onFlush(ms: number): void {
+    this.#isDiskSlow = ms >= SLOW_FLUSH_MS;
   }
 
   /** Called after each turn of the protocol. */
@@ -165,7 +174,7 @@ export class StateSaver {
    */
   async saveAtStop(last: () => Checkpoint | null): Promise<void> {
     while (this.#saving !== null) await this.#saving;
-    const checkpoint = this.#compaction.isDueAtStop ? last() : null;
+    const checkpoint = this.#compaction.isDueAtStop(this.#isDiskSlow) ? last() : null;
     if (checkpoint !== null) await this.#save(checkpoint);
   }
 

@@ -34,7 +34,7 @@ export type Numbers = {
 
 /** The number of obsolete entries that each write removes. Removing all at once would delay everything else. */
 const REMOVED_MAX = 500;
-/** The same for closing. */
+/** The number that closing removes. That delays no write, but a stop should be short. */
 const REMOVED_LAST_MAX = 20_000;
 
 /** The operations that update `held` to `parts`, and the database's parts afterwards. Empty if nothing changes. */

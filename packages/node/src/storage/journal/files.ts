@@ -93,7 +93,7 @@ export function* readBlocks(directory: string, number: number): Generator<Buffer
       const count = readSync(file, block, at, BLOCK_BYTES - at, read);
       if (count === 0) throw new JournalFault(`has ${read} bytes instead of ${size}`);
       read += count;
-      if (at + count === BLOCK_BYTES) yield block;
+      if (at + count === BLOCK_BYTES || read === size) yield block.subarray(0, at + count);
     }
   } finally {
     closeSync(file);

@@ -8,13 +8,19 @@ import { JournaledDatabase } from "./journaled.ts";
 const put = (key: number, text: string): Operation => ({ type: "put", key: entryKey(key), bytes: Buffer.from(text) });
 const remove = (key: number): Operation => ({ type: "remove", key: entryKey(key) });
 
+/** Journals before a database that only notes its transactions. */
+async function recorded(directory: string) {
+  mkdirSync(directory);
+  const transactions: (readonly Operation[])[] = [];
+  const commit = async (operations: readonly Operation[]): Promise<void> =>
+    void transactions.push(operations.filter(({ key }) => !key.equals(JOURNAL_KEY)));
+  const journaled = await JournaledDatabase.open(directory, { commit, close: async () => {} }, false, null, []);
+  return { journaled, transactions };
+}
+
 test("a transaction of the database has only the last operation for each key", () =>
   inFolder(async (directory) => {
-    mkdirSync(directory);
-    const transactions: (readonly Operation[])[] = [];
-    const commit = async (operations: readonly Operation[]): Promise<void> =>
-      void transactions.push(operations.filter(({ key }) => !key.equals(JOURNAL_KEY)));
-    const journaled = await JournaledDatabase.open(directory, { commit, close: async () => {} }, false, null, []);
+    const { journaled, transactions } = await recorded(directory);
     await journaled.commitBeside([put(7, "gone"), remove(7)]);
     await journaled.commit([put(1, "first"), put(2, "gone"), remove(3)]);
     await journaled.commit([put(1, "second"), remove(2), put(3, "back"), put(4, "once")]);
@@ -24,3 +30,15 @@ test("a transaction of the database has only the last operation for each key", (
       [put(1, "second"), remove(2), put(3, "back"), put(4, "once")],
     ]);
   }));
+
+test.each([
+  { before: [], expected: [remove(1)] },
+  { before: [put(1, "cut"), put(2, "kept")], expected: [remove(1), put(2, "kept")] },
+])("closing adds its own operations to the $before.length in the journal", ({ before, expected }) =>
+  inFolder(async (directory) => {
+    const { journaled, transactions } = await recorded(directory);
+    if (before.length > 0) await journaled.commit(before);
+    await journaled.close([remove(1)]);
+    expect(transactions.at(-1)).toEqual(expected);
+  }),
+);
