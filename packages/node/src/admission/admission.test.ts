@@ -265,11 +265,40 @@ describe("another history", () => {
     expect(restored.errors).toEqual([]);
     meetAll(b, c);
     expect(restored.meet(b)).toContain("different histories");
+    // The third one might have been restored too.
+    expect(restored.errors).toEqual([]);
+    restored.meet(c);
     expect(restored.errors).toEqual([expect.any(AdmissionError)]);
-    expect(restored.errors.map(String)).toEqual([expect.stringContaining("If not, stop m2")]);
+    expect(restored.errors.map(String)).toEqual([expect.stringContaining("If not, stop m2 and m3")]);
     const alike = [new Place("m2", 3, "founding", "hash"), new Place("m3", 3, "founding", "hash")];
     meetAll(restored, ...alike);
     expect(admitted(restored, ...alike)).toEqual([true, true, true]);
+  });
+
+  test.each([
+    [2, 1, false],
+    [3, 2, true],
+    [4, 2, false],
+    [5, 2, false],
+    [5, 3, true],
+  ])("of %i members %i are restored, and meet the old ones first: they begin, %s", (size, count, begin) => {
+    const restored = IDS.slice(0, count).map((id) => new Place(id, size, "founding", "hash"));
+    const old = IDS.slice(count, size).map((id) => new Place(id, size, "admitted"));
+    for (const place of restored) for (const other of old) place.meet(other);
+    meetAll(...restored, ...old);
+    for (const place of restored) expect([place.isAdmitted, place.errors.length > 0]).toEqual([begin, !begin]);
+    for (const place of old) expect(place.errors.length > 0).toBe(begin);
+  });
+
+  test.each([
+    ["empty", ""],
+    ["restored from the same snapshot again", "hash"],
+  ])("one member of a restored cluster is enough to stop a directory that is %s", (_, source) => {
+    const [a, b] = [new Place("m1", 3, "founding", "hash"), new Place("m2", 3, "founding", "hash")];
+    meetAll(a, b);
+    const second = new Place("m1", 3, "founding", source);
+    second.meet(b);
+    expect(second.errors).toEqual([expect.any(AdmissionError)]);
   });
 
   test("a cluster that was restored twice from one snapshot has two histories", () => {

@@ -11,7 +11,7 @@ import type { MemberId } from "../store/types.ts";
 import { AdmissionError, reasonOf } from "./error.ts";
 import { isRestored } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
-import { isFounder, isSupported, majorityOf, mismatchOf, mismatchOfDirectory } from "./rules.ts";
+import { isFounder, isSupported, majorityOf, mayBeginWithout, mismatchOf, mismatchOfDirectory } from "./rules.ts";
 import type { Listing } from "./rules.ts";
 import { introductionOf, isOfEarlierVersion, questionOf, readIntroduction, readReception } from "./introduction.ts";
 import type { Introduction, Mismatch, Reception } from "./introduction.ts";
@@ -167,7 +167,7 @@ export class Admission {
   #onMismatch(other: Introduction, mismatch: Mismatch, isTheirs: boolean): void {
     if (other.standing !== "admitted") return;
     if (!this.isAdmitted) {
-      if (isTheirs) this.#refuse(mismatch, [other.member]);
+      if (isTheirs) this.#onRefusedAsNew(other.member, mismatch);
       return;
     }
     this.#mismatched.add(other.member);
@@ -176,6 +176,13 @@ export class Admission {
     const voters = this.#options.voters();
     const against = voters.filter((id) => this.#mismatched.has(id));
     if (against.length >= majorityOf(voters.length)) this.#refuse("otherHistory", against);
+  }
+
+  #onRefusedAsNew(by: MemberId, mismatch: Mismatch): void {
+    this.#mismatched.add(by);
+    const against = [...this.#mismatched];
+    if (!mayBeginWithout(this.#record, mismatch, this.#options.others.length, against.length))
+      this.#refuse(mismatch, against);
   }
 
   #refuse(mismatch: Mismatch, by: readonly MemberId[]): void {

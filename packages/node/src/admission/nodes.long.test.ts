@@ -189,7 +189,7 @@ test("an old directory is refused by a cluster that was created again with the s
   expect(await read(cluster.node("m2"), "new")).toBe("1");
 });
 
-test("an old directory is refused by members that were restored from a snapshot", async () => {
+test.each(["before", "after"])("an old directory that starts %s restored ones is refused by them", async (when) => {
   cluster = await LocalCluster.start(3, unrecorded);
   await cluster.leader();
   await cluster.write("m1", "key", "saved");
@@ -200,11 +200,13 @@ test("an old directory is refused by members that were restored from a snapshot"
     lose(name);
     await restoreMember(store, cluster.optionsOf(name));
   }
+  const early = when === "before" ? await cluster.run("m3") : null;
   await Promise.all(["m1", "m2"].map((name) => cluster.run(name)));
-  await cluster.leader();
-  const old = await cluster.run("m3");
+  if (early === null) await cluster.leader();
+  const old = early ?? (await cluster.run("m3"));
   expect(await old.failed).toBeInstanceOf(AdmissionError);
   cluster.forget("m3");
+  await cluster.leader();
   expect(await read(cluster.node("m1"), "key")).toBe("saved");
   expect(await read(cluster.node("m2"), "key")).toBe("saved");
 });

@@ -13,7 +13,7 @@ import { isRestored, newRecord, readRecord, writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { introductionOf, questionOf, readReception } from "./introduction.ts";
 import type { Introduction } from "./introduction.ts";
-import { mismatchOfDirectory } from "./rules.ts";
+import { mayBeginWithout, mismatchOfDirectory } from "./rules.ts";
 import type { Listing } from "./rules.ts";
 
 /** Sends a question to the member at these addresses. */
@@ -145,10 +145,12 @@ export async function demandWelcome(
     others.map(async ({ peerUrls }) => readReception(await ask(peerUrls, question))),
   );
   const receptions = answers.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value ?? []) : []));
+  const against: MemberId[] = [];
   for (const { own: other, mismatch } of receptions) {
-    if (mismatch !== null && other.standing === "admitted") {
-      throw new AdmissionError(mismatch, memberId, dataDir, [other.member], hasFixedMembers(protocol));
-    }
+    if (mismatch === null || other.standing !== "admitted") continue;
+    against.push(other.member);
+    if (!mayBeginWithout(record, mismatch, others.length, against.length))
+      throw new AdmissionError(mismatch, memberId, dataDir, against, hasFixedMembers(protocol));
   }
   return receptions.map(({ own }) => own);
 }

@@ -14,6 +14,7 @@
 
 import { isSameSet } from "../same-set.ts";
 import type { MemberId } from "../store/types.ts";
+import { isRestored } from "./record.ts";
 import type { AdmissionRecord, Standing } from "./record.ts";
 import type { Introduction, Mismatch } from "./introduction.ts";
 
@@ -45,6 +46,20 @@ function differs(one: string | null, other: string | null): boolean {
 /** Whether a new directory begins the cluster: alone, or with the `founding` ones of the `others`, which were new when it met them. */
 export function isFounder(standing: Standing, others: number, founding: number): boolean {
   return others === 0 || (standing === "founding" && founding + 1 >= majorityOf(others + 1));
+}
+
+/**
+ * Whether a new directory continues although `refusing` of the `others` take part and refuse it. A restore is meant to replace their
+ * history, so they count as down while the rest can be a majority. An empty directory may be a lost disk instead, and so may a second
+ * one of the same history.
+ */
+export function mayBeginWithout(
+  record: AdmissionRecord,
+  mismatch: Mismatch,
+  others: number,
+  refusing: number,
+): boolean {
+  return mismatch === "otherHistory" && isRestored(record) && isFounder(record.standing, others, others - refusing);
 }
 
 /** What a list of members says about a new directory. */
