@@ -24,6 +24,10 @@ class Place {
   waits = 0;
   /** The directories of which others have told. */
   heard: { readonly [member: string]: string } = {};
+  /** The members of another history of which the user was warned. */
+  oldMembers: string[] = [];
+  /** The voters that were added since the directory was made. */
+  added: readonly string[] = [];
   admission: Admission;
   readonly #others: readonly string[];
 
@@ -43,13 +47,14 @@ class Place {
         this.record = record;
       },
       others: this.#others,
-      voters: () => [this.id, ...this.#others],
+      voters: () => [this.id, ...this.#others, ...this.added],
       hasHeardOfOther: (member, directory) => (this.heard[member] ?? directory) !== directory,
       onAdmitted: () => undefined,
       onWaiting: () => undefined,
       onUnable: () => {
         this.waits += 1;
       },
+      onOldMember: (member) => this.oldMembers.push(member),
       onRefused: (error) => this.errors.push(error),
     }));
   }
@@ -269,7 +274,7 @@ describe("another history", () => {
     expect(restored.errors).toEqual([]);
     restored.meet(c);
     expect(restored.errors).toEqual([expect.any(AdmissionError)]);
-    expect(restored.errors.map(String)).toEqual([expect.stringContaining("If not, stop m2 and m3")]);
+    expect(restored.errors.map(String)).toEqual([expect.stringContaining("If not, stop m3")]);
     const alike = [new Place("m2", 3, "founding", "hash"), new Place("m3", 3, "founding", "hash")];
     meetAll(restored, ...alike);
     expect(admitted(restored, ...alike)).toEqual([true, true, true]);
@@ -299,6 +304,23 @@ describe("another history", () => {
     const second = new Place("m1", 3, "founding", source);
     second.meet(b);
     expect(second.errors).toEqual([expect.any(AdmissionError)]);
+  });
+
+  test("restored members stop if the old cluster has other voters, and so may have a majority without them", () => {
+    const grown = Object.assign(new Place("m3", 3, "admitted"), { added: ["m4", "m5"] });
+    for (const old of [grown, new Place("m3", 5, "admitted")]) {
+      const restored = new Place("m1", 3, "founding", "hash");
+      restored.meet(old);
+      expect(restored.errors).toEqual([expect.any(AdmissionError)]);
+    }
+  });
+
+  test("a restored member that comes late warns once of an old one, and joins the others", () => {
+    const first = ["m1", "m2", "m3"].map((id) => new Place(id, 5, "founding", "hash"));
+    meetAll(...first);
+    const [late, old] = [new Place("m4", 5, "founding", "hash"), new Place("m5", 5, "admitted")];
+    for (const other of first) for (const next of [other, old]) late.meet(next);
+    expect([late.isAdmitted, late.errors, late.oldMembers]).toEqual([true, [], ["m5"]]);
   });
 
   test("a cluster that was restored twice from one snapshot has two histories", () => {

@@ -7,6 +7,7 @@
  */
 
 import type { Plain } from "@quorate/core";
+import { isSameSet } from "../same-set.ts";
 import type { MemberId } from "../store/types.ts";
 import { AdmissionError, reasonOf } from "./error.ts";
 import { isRestored } from "./record.ts";
@@ -36,6 +37,8 @@ export type AdmissionOptions = {
   readonly onWaiting: (listings: ReadonlyMap<MemberId, Listing>) => void;
   /** Called for each connection to a member of an earlier version, which can't admit this one, until others have. */
   readonly onUnable: () => void;
+  /** Called if a restored directory continues although this member has another history. */
+  readonly onOldMember: (member: MemberId) => void;
   /** Called if this member can't take part with this directory. */
   readonly onRefused: (error: AdmissionError) => void;
 };
@@ -85,7 +88,11 @@ export class Admission {
     const mismatch = from === null || from === other.member ? this.#mismatchOf(other) : "otherDirectory";
     if (mismatch === null && from !== null) this.#meet(other);
     const wasFounding = this.#record.known[other.member]?.wasFounding ?? false;
-    return { own: this.#introduction(), mismatch, wasFounding } satisfies Reception;
+    const reception = { own: this.#introduction(), mismatch, wasFounding } satisfies Reception;
+    const isReplaced =
+      mismatch === "otherHistory" && this.isAdmitted && other.standing !== "admitted" && isRestored(other);
+    const voters = this.#options.voters();
+    return isReplaced && isSameSet(voters, this.#firstVoters) ? { ...reception, voters } : reception;
   }
 
   /** Handles the answer to this member's introduction. Returns the reason why the two can't communicate, or null. */
@@ -95,7 +102,7 @@ export class Admission {
     const { own: other, mismatch: theirs, wasFounding } = reception;
     const mismatch = theirs ?? this.#mismatchOf(other);
     if (mismatch !== null) {
-      this.#onMismatch(other, mismatch, theirs !== null);
+      this.#onMismatch(reception);
       return reasonOf(mismatch, this.isAdmitted && theirs === null ? of : this.#options.self);
     }
     this.#mismatched.delete(of);
@@ -138,6 +145,10 @@ export class Admission {
     if (this.#record.mark === null && (isFirst || this.isUnmarked)) this.#change({ mark: origin });
   }
 
+  get #firstVoters(): readonly MemberId[] {
+    return [this.#options.self, ...this.#options.others];
+  }
+
   #introduction(): Introduction {
     return introductionOf(this.#options.self, this.#record);
   }
@@ -164,12 +175,10 @@ export class Admission {
     });
   }
 
-  #onMismatch(other: Introduction, mismatch: Mismatch, isTheirs: boolean): void {
+  #onMismatch(reception: Reception): void {
+    const { own: other } = reception;
     if (other.standing !== "admitted") return;
-    if (!this.isAdmitted) {
-      if (isTheirs) this.#onRefusedAsNew(other.member, mismatch);
-      return;
-    }
+    if (!this.isAdmitted) return this.#onMismatchAsNew(reception);
     this.#mismatched.add(other.member);
     // A member that already takes part continues while it may be the others that are wrong.
     // Removed members may have begun a history of their own, so only voters count.
@@ -178,11 +187,14 @@ export class Admission {
     if (against.length >= majorityOf(voters.length)) this.#refuse("otherHistory", against);
   }
 
-  #onRefusedAsNew(by: MemberId, mismatch: Mismatch): void {
-    this.#mismatched.add(by);
-    const against = [...this.#mismatched];
-    if (!mayBeginWithout(this.#record, mismatch, this.#options.others.length, against.length))
-      this.#refuse(mismatch, against);
+  #onMismatchAsNew(reception: Reception): void {
+    const { own: other, mismatch } = reception;
+    if (mismatch === null) return;
+    const isRepeated = this.#mismatched.has(other.member);
+    this.#mismatched.add(other.member);
+    if (!mayBeginWithout(reception, this.#record, this.#firstVoters, this.#mismatched.size))
+      this.#refuse(mismatch, [other.member]);
+    else if (!isRepeated) this.#options.onOldMember(other.member);
   }
 
   #refuse(mismatch: Mismatch, by: readonly MemberId[]): void {

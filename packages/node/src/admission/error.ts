@@ -26,7 +26,7 @@ function mend(mismatch: Mismatch, by: string, replace: string): string {
       return (
         `its data have another history than those of ${by}. The cluster was created again or restored from a snapshot, and not ` +
         `all members with it. If the data of ${by} are right, ${replace}. If not, stop ${by}, and restore all ` +
-        "members from the same snapshot, which this one can save while it runs alone"
+        "members from the same snapshot, which this one can save while it runs alone. Writes that only the others have are lost then"
       );
   }
 }

@@ -23,6 +23,11 @@ export type Reception = {
   readonly own: Introduction;
   readonly mismatch: Mismatch | null;
   readonly wasFounding: boolean;
+  /**
+   * Only in the refusal of a new restored directory, and only if the voters are still the first ones. Earlier versions don't send it, and
+   * take such an answer for none.
+   */
+  readonly voters?: readonly MemberId[];
 };
 
 const introduction: z.ZodType<Introduction> = z.strictObject({
@@ -37,6 +42,7 @@ const reception: z.ZodType<Reception> = z.strictObject({
   own: introduction,
   mismatch: z.enum(["otherDirectory", "otherHistory"]).nullable(),
   wasFounding: z.boolean(),
+  voters: z.array(z.string()).exactOptional(),
 });
 
 /** The introduction in another member's question, or null for other questions. */

@@ -141,6 +141,13 @@ export function openAdmission(given: {
         "other members run an earlier version, which can't admit this one: it takes part once a majority of them is upgraded",
       );
     },
+    onOldMember: (peer) => {
+      log.warn(
+        { peer },
+        "another member still has the data from before the restore. This one takes part once a majority of restored members runs. If " +
+          "the other's data are later, stop all before clients write, and restore all from a snapshot of that member",
+      );
+    },
     onRefused,
   });
 }

@@ -145,13 +145,11 @@ export async function demandWelcome(
     others.map(async ({ peerUrls }) => readReception(await ask(peerUrls, question))),
   );
   const receptions = answers.flatMap((answer) => (answer.status === "fulfilled" ? (answer.value ?? []) : []));
-  const against: MemberId[] = [];
-  for (const { own: other, mismatch } of receptions) {
-    if (mismatch === null || other.standing !== "admitted") continue;
-    against.push(other.member);
-    if (!mayBeginWithout(record, mismatch, others.length, against.length))
-      throw new AdmissionError(mismatch, memberId, dataDir, against, hasFixedMembers(protocol));
-  }
+  const voters = members.filter(({ isLearner }) => !isLearner).map(({ id }) => id);
+  const refusals = receptions.filter(({ own, mismatch }) => mismatch !== null && own.standing === "admitted");
+  const final = refusals.find((refusal) => !mayBeginWithout(refusal, record, voters, refusals.length));
+  if (final !== undefined && final.mismatch !== null)
+    throw new AdmissionError(final.mismatch, memberId, dataDir, [final.own.member], hasFixedMembers(protocol));
   return receptions.map(({ own }) => own);
 }
 

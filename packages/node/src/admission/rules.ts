@@ -16,7 +16,7 @@ import { isSameSet } from "../same-set.ts";
 import type { MemberId } from "../store/types.ts";
 import { isRestored } from "./record.ts";
 import type { AdmissionRecord, Standing } from "./record.ts";
-import type { Introduction, Mismatch } from "./introduction.ts";
+import type { Introduction, Mismatch, Reception } from "./introduction.ts";
 
 /** The reason why a member with this record can't communicate with `other`, or null. */
 export function mismatchOf(
@@ -49,17 +49,21 @@ export function isFounder(standing: Standing, others: number, founding: number):
 }
 
 /**
- * Whether a new directory continues although `refusing` of the `others` take part and refuse it. A restore is meant to replace their
- * history, so they count as down while the rest can be a majority. An empty directory may be a lost disk instead, and so may a second
- * one of the same history.
+ * Whether a new directory continues after a refusal. A restore is meant to replace another history, so the members of that history count
+ * as down while the rest can be a majority. But both must have the same voters, or each could have a majority of its own. An empty
+ * directory may be a lost disk instead, and so may a second one of the same history.
+ *
+ * @param own the voters with which the directory was made
+ * @param refusing how many of them have refused it so far
  */
 export function mayBeginWithout(
+  { mismatch, voters = [] }: Reception,
   record: AdmissionRecord,
-  mismatch: Mismatch,
-  others: number,
+  own: readonly MemberId[],
   refusing: number,
 ): boolean {
-  return mismatch === "otherHistory" && isRestored(record) && isFounder(record.standing, others, others - refusing);
+  const replaces = mismatch === "otherHistory" && isRestored(record) && isSameSet(voters, own);
+  return replaces && own.length - refusing >= majorityOf(own.length);
 }
 
 /** What a list of members says about a new directory. */
