@@ -15,8 +15,8 @@ const { crc32 } = require("node:zlib");
 /** After this time of service, V8 has compiled what members need. */
 const WARM_MS = 3_000;
 
-/** The checksums of the code and of its script. */
-const HEADER_BYTES = 8;
+/** The checksums of the code and of its script, whether the code is of a restart, and padding: V8 copies code that is not aligned. */
+const HEADER_BYTES = 16;
 
 /** Who may write a file, apart from its owner. */
 const OTHER_WRITERS = 0o022;
@@ -30,14 +30,15 @@ function runStored(file) {
   // V8 can use only what the same version has stored with the same settings on a similar processor.
   const tag = cachedDataVersionTag();
   const stored = `${file}.${tag}.code`;
-  const { script, checksum, hasCode } = load(file, stored);
+  const loaded = load(file, stored);
+  const { script, found } = loaded;
   const module = { exports: {} };
-  const isToBeStored = !hasCode && isOwn(file);
-  const endKeeping = isToBeStored ? keepFunctions(tag) : () => undefined;
+  const isToBeStored = found?.isOfRestart !== true && isOwn(file);
+  const endKeeping = isToBeStored && found === null ? keepFunctions(tag) : () => undefined;
   script.runInThisContext()(createRequire(file), module, module.exports, placeIn(dirname(file)));
   if (isToBeStored) {
     // Whatever fails, the script runs on. The next start then compiles again.
-    storeWhenWarm(stored, script, checksum, tag, endKeeping, module.exports).catch(() => undefined);
+    storeWhenWarm(stored, loaded, tag, endKeeping, module.exports).catch(() => undefined);
   }
   return module.exports;
 }
@@ -47,9 +48,10 @@ function load(file, stored) {
   const source = readFileSync(file);
   // V8 itself only compares the length of the script.
   const checksum = crc32(source);
-  const code = readCode(stored, file, checksum);
+  const { code, isOfRestart } = readCode(stored, file, checksum) ?? {};
   const script = new Script(source.latin1Slice(), { filename: file, cachedData: code });
-  return { script, checksum, hasCode: code !== undefined && !script.cachedDataRejected };
+  const found = code === undefined || script.cachedDataRejected ? null : { bytes: code.length, isOfRestart };
+  return { script, checksum, found };
 }
 
 /**
@@ -83,7 +85,8 @@ function readCode(stored, file, checksum) {
     if (process.getuid !== undefined && (uid !== statSync(file).uid || (mode & OTHER_WRITERS) !== 0)) return undefined;
     const bytes = readFileSync(opened);
     const code = bytes.subarray(HEADER_BYTES);
-    return bytes.readUInt32LE(0) === crc32(code) && bytes.readUInt32LE(4) === checksum ? code : undefined;
+    const isSound = bytes.readUInt32LE(0) === crc32(code) && bytes.readUInt32LE(4) === checksum;
+    return isSound ? { code, isOfRestart: bytes[8] === 1 } : undefined;
   } catch {
     return undefined;
   } finally {
@@ -96,15 +99,19 @@ function isOwn(file) {
   return process.geteuid === undefined || process.geteuid() === statSync(file).uid;
 }
 
-async function storeWhenWarm(stored, script, checksum, tag, endKeeping, { serving, withUsualFlags }) {
-  await serving;
+/** A start without data does not call the functions that read them, so the first restart stores the code again. */
+async function storeWhenWarm(stored, { script, checksum, found }, tag, endKeeping, { serving, withUsualFlags }) {
+  const { isRestart } = await serving;
+  if (found !== null && !isRestart) return;
   await sleep(WARM_MS, undefined, { ref: false });
   endKeeping();
   const code = withUsualFlags(() => (cachedDataVersionTag() === tag ? script.createCachedData() : null));
-  if (code === null) return;
+  // It is shorter if V8 has deleted functions since the start.
+  if (code === null || code.length < (found?.bytes ?? 0)) return;
   const header = Buffer.alloc(HEADER_BYTES);
   header.writeUInt32LE(crc32(code));
   header.writeUInt32LE(checksum, 4);
+  header[8] = isRestart ? 1 : 0;
   const temporary = `${stored}.${process.pid}`;
   try {
     await writeFile(temporary, [header, code], { mode: 0o666 & ~OTHER_WRITERS });

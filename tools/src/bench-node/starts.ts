@@ -9,6 +9,8 @@ import type { Kind } from "./servers.ts";
 import { watchStolenTime } from "./stolen-time.ts";
 
 const ROUNDS = 5;
+/** A round before these does not count. Its member serves for this time, in which quorate stores its compiled code. */
+const WARM_UP_MS = 4_000;
 
 /** Ends all members by the signal, and waits until each of them serves again. Observes the one that takes the most processor time. */
 export async function started(servers: Servers, signal: NodeJS.Signals): Promise<Observed> {
@@ -37,11 +39,13 @@ export async function medianStart(
   fill: (servers: Servers) => Promise<void>,
 ): Promise<Observed> {
   const rounds: Observed[] = [];
-  while (rounds.length < ROUNDS) {
+  for (let round = 0; round <= ROUNDS; round++) {
     const servers = await Servers.start(kind, newDirectory(), { size: 1, sync: true });
     try {
       await fill(servers);
-      rounds.push(await started(servers, "SIGTERM"));
+      const seen = await started(servers, "SIGTERM");
+      if (round === 0) await pause(WARM_UP_MS);
+      else rounds.push(seen);
     } finally {
       await servers.close();
     }

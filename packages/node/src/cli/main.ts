@@ -9,6 +9,7 @@ import { addConnectionFlags, connectionOf } from "./connection-flags.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { RESTORE_FLAGS } from "./restore-flags.ts";
+import type { Start } from "./serve-command.ts";
 import { addServeFlags, serveWords } from "./serve-flags.ts";
 
 const EXIT_CODES = `
@@ -20,9 +21,9 @@ Exit codes:
 // By default zod generates code for each schema. That takes longer than it saves, since a command checks few values with each.
 config({ jitless: true });
 
-let announceServing = (): void => undefined;
+let announceServing: (start: Start) => void = () => undefined;
 /** Resolves once this process serves clients as a member. */
-export const serving: Promise<void> = new Promise((resolve) => {
+export const serving: Promise<Start> = new Promise((resolve) => {
   announceServing = resolve;
 });
 export { withUsualFlags } from "../v8-flags.ts";

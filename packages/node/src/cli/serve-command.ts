@@ -1,5 +1,6 @@
 /** `quorate serve` runs a member with its flags until it is stopped. */
 
+import { existsSync } from "node:fs";
 import { errorText } from "@quorate/core/words";
 import { startCompilingLittle } from "../compiler.ts";
 import type { NodeOptions } from "../config/options.ts";
@@ -8,6 +9,7 @@ import type { Address } from "../config/urls.ts";
 import { letHeapGrow, letNewSpaceGrow } from "../memory.ts";
 import { startNode } from "../node.ts";
 import type { RunningNode, Telemetry } from "../node.ts";
+import { dataFile } from "../storage/database.ts";
 import { compactedOf, keyCountOf, revisionOf } from "../store/index.ts";
 import { memberEvents } from "../telemetry/events.ts";
 import { healthSourceOf } from "../telemetry/health.ts";
@@ -26,8 +28,11 @@ import type { ServeWords } from "./serve-flags.ts";
 import { serveOptions } from "./serve-options.ts";
 import { exitAtOnce, stopRequests } from "./signals.ts";
 
+/** `isRestart` if the member has found a database. */
+export type Start = { readonly isRestart: boolean };
+
 /** Runs a member to its end. Calls `onServing` when it serves clients. */
-export async function serveCommand(words: ServeWords, onServing: () => void): Promise<ExitCode> {
+export async function serveCommand(words: ServeWords, onServing: (start: Start) => void): Promise<ExitCode> {
   const { options, warnings } = serveOptions(words, process.env);
   const log = logOf(options);
   for (const warning of warnings) log.warn({}, warning);
@@ -45,6 +50,7 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
     log.info({ file: options.clientTls?.certFile }, "made a certificate");
   const metrics = createMetrics({ version, quotaBytes: options.quotaBytes, detail: options.metrics });
   const telemetry = { log, member: memberEvents(metrics.member, log), api: metrics.api };
+  const isRestart = existsSync(dataFile(options.dataDir));
   node = await startUnlessStopped(options, telemetry, stop);
   if (node === null) return EXIT.ok;
   const otherHost = options.autoTls ? otherHostWarning(options) : null;
@@ -55,7 +61,7 @@ export async function serveCommand(words: ServeWords, onServing: () => void): Pr
   try {
     monitor = await monitorOf(options, node, metrics);
     const urls = announce(options, node, monitor, log);
-    onServing();
+    onServing({ isRestart });
     // A parent such as `quorate cluster` waits for these. If it is gone, the closed channel stops the member.
     for (const message of ["listening", urls]) process.send?.(message, () => undefined);
     return await untilEnd(node, stop, log);

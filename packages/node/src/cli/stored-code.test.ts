@@ -29,6 +29,11 @@ const UNTIL_STORED = `
   while (!readdirSync(".").some((file) => file.endsWith(".code"))) await sleep(20);
 `;
 const TO_ITS_END = `import { runStored } from ${JSON.stringify(TOOL)}; runStored(process.argv[1]);`;
+const WARM_AT_ONCE = `
+  import timers from "node:timers/promises";
+  timers.setTimeout = async () => undefined;
+  (await import(${JSON.stringify(TOOL)})).runStored(process.argv[1]);
+`;
 
 const folders: string[] = [];
 afterAll(() => folders.forEach((folder) => rmSync(folder, { recursive: true })));
@@ -59,7 +64,7 @@ class Folder {
 /** The word is in a function, so it is also in the stored code. */
 function scriptOf(word: string): string {
   return `(function (require, module, exports, placeOf) {
-    exports.serving = Promise.resolve();
+    exports.serving = Promise.resolve({ isRestart: false });
     exports.withUsualFlags = (action) => action();
     const word = () => "${word}";
     require("node:fs").writeSync(1, word());
@@ -99,6 +104,22 @@ test("a new script of the same length does not run with the code of the old one"
   expect(folder.run(TO_ITS_END)).toBe("two");
 });
 
+test("the first restart adds its functions to the code, and no other later run stores it", () => {
+  const folder = new Folder();
+  folder.write(`(function (require, module, exports) {
+    const print = (text) => require("node:fs").writeSync(1, text);
+    const readData = () => print("reads data;");
+    exports.serving = Promise.resolve({ isRestart });
+    exports.withUsualFlags = (action) => (print("stores"), action());
+    if (isRestart) readData();
+  })`);
+  const printed = [false, false, true, true].map((isRestart) =>
+    folder.run(`globalThis.isRestart = ${isRestart}; ${WARM_AT_ONCE}`),
+  );
+  expect(printed).toEqual(["stores", "", "reads data;stores", "reads data;"]);
+  expect(readFileSync(folder.stored()).includes("reads data;")).toBe(true);
+});
+
 test("functions that have not run lately are stored too", () => {
   const folder = new Folder();
   folder.write(scriptOf("one").replace(/\}\)$/, "setImmediate(gc); })"));
@@ -132,7 +153,7 @@ test("a script runs where another has taken the place of its code", () => {
 test("a script runs on if its code can't be stored", () => {
   const folder = new Folder();
   const failing = `(function (require, module, exports) {
-    exports.serving = Promise.resolve();
+    exports.serving = Promise.resolve({ isRestart: false });
     const busy = setInterval(() => undefined, 1_000);
     exports.withUsualFlags = () => {
       clearInterval(busy);
