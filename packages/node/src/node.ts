@@ -34,7 +34,7 @@ import type { Renewal } from "./security/renewal.ts";
 import type { TlsIdentity } from "./security/tls.ts";
 import { endNode } from "./end-node.ts";
 import type { NodeEnd } from "./end-node.ts";
-import { endAll } from "./shutdown.ts";
+import { endAll, SLOW_FLUSH_MS } from "./shutdown.ts";
 import { BootstrapError, newIdentity, ServedBeforeError } from "./server/bootstrap.ts";
 import type { AskCluster } from "./server/bootstrap.ts";
 import { firstVotersOf, IdentityError, readIdentity, writeIdentity } from "./server/identity.ts";
@@ -79,8 +79,6 @@ const JOIN_MS = 5_000;
 /** The maximal size of the entries in one message, as in etcd. A larger entry is sent alone. */
 const MESSAGE_BYTES = 1024 * 1024;
 const COMMANDS_PER_MESSAGE_MAX = 256;
-/** After this time without an answer, the disk counts as hung while the node stops. */
-const SLOW_FLUSH_MS = 1_000;
 
 /**
  * Starts a node.

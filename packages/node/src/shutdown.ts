@@ -1,6 +1,9 @@
 import { errorText } from "@quorate/core/words";
 import type { PeerLog } from "./peers/index.ts";
 
+/** A disk whose flush takes this time is too slow for a node that stops. */
+export const SLOW_FLUSH_MS = 1_000;
+
 /** Closes parts of a node one after the other. If one fails, logs that and continues. */
 export async function endAll(
   parts: readonly (readonly [what: string, end: () => Promise<void> | void])[],

@@ -210,3 +210,14 @@ test.each(["before", "after"])("an old directory that starts %s restored ones is
   expect(await read(cluster.node("m1"), "key")).toBe("saved");
   expect(await read(cluster.node("m2"), "key")).toBe("saved");
 });
+
+test("a restored member does not start while a majority of the old ones runs", async () => {
+  cluster = await LocalCluster.start(3, unrecorded);
+  await cluster.leader();
+  for (const name of ["m1", "m2", "m3"]) await cluster.write(name, "key", "saved");
+  const store = cluster.node("m1").member.store();
+  await cluster.stop("m1");
+  lose("m1");
+  await restoreMember(store, cluster.optionsOf("m1"));
+  await expect(cluster.run("m1")).rejects.toThrow("another history");
+});

@@ -99,6 +99,6 @@ export type Replication = {
   /** A member without others saves its state and cuts its log there, so that its next start need not read the log. */
   cutBeforeStop(): Promise<void>;
   stop(): void;
-  /** Call it after `stop`. Saves the state if that makes the next start much shorter. */
+  /** Saves the state if that makes the next start shorter. Call it after `stop`, so that no command follows. */
   saveAtStop(): Promise<void>;
 };

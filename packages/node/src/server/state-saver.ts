@@ -6,6 +6,7 @@
 import type { Plain } from "@quorate/core";
 import type { Follower } from "../protocols/index.ts";
 import type { Clock } from "../shell/clock.ts";
+import { SLOW_FLUSH_MS } from "../shutdown.ts";
 import type { Checkpoint, Storage } from "../storage/index.ts";
 import { Compaction } from "./compaction.ts";
 import type { CompactionLimits } from "./compaction.ts";
@@ -38,9 +39,6 @@ const RELEASED_MS = 500;
 
 /** After a chunk of its snapshot was sent, the log is not cut early for so many election timeouts: the transfer would begin again. */
 const SENDING_TIMES = 30;
-
-/** A disk counts as slow if its last write took this time. */
-const SLOW_FLUSH_MS = 1_000;
 
 export class StateSaver {
   readonly #options: StateSaverOptions;

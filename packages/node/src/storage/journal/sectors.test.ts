@@ -146,3 +146,11 @@ test("nothing else of the member's memory gets into a sector", () => {
   used.mockRestore();
   expect(sector.subarray(-483)).toEqual(Buffer.alloc(483));
 });
+
+test("an interrupted write is left out although whole blocks before its last sector are missing", () => {
+  const first = Buffer.from("first");
+  const { file, number, last } = written([], [first, Buffer.alloc(8 * SECTOR_BYTES)]);
+  const [from, before] = [last.from * SECTOR_BYTES, (last.from + last.count - 1) * SECTOR_BYTES];
+  blankSectors(SECTORS).copy(file, from, from, before);
+  expect(readJournal(file, number).entries).toStrictEqual([first]);
+});
