@@ -50,12 +50,14 @@ test("a stop waits half a second for the cut of the log", async () => {
   expect([await ended, steps.at(-1)]).toEqual(["stopped", "stop"]);
 });
 
-test("a stop on a disk that does not answer takes ten seconds in all", async () => {
+test.each([0, 499, 60_000])("a stop on a hung disk takes ten seconds in all, with a cut of %i ms", async (cutMs) => {
   vi.useFakeTimers();
   const never = () => new Promise<void>(() => undefined);
-  const { ended, close } = ending(never, null, never);
+  const { ended, close } = ending(never, null, () => new Promise((resolve) => setTimeout(resolve, cutMs)));
   close.mockImplementation(never);
-  await vi.advanceTimersByTimeAsync(10_000);
+  await vi.advanceTimersByTimeAsync(9_999);
+  expect(await Promise.race([ended, Promise.resolve("waits")])).toBe("waits");
+  await vi.advanceTimersByTimeAsync(1);
   expect(await Promise.race([ended, Promise.resolve("waits")])).toBe("hung");
 });
 

@@ -46,11 +46,15 @@ export async function endNode({
   let saver = error === null ? member : null;
   let leftMs = LAST_FLUSH_MS;
   const cut = async (): Promise<void> => {
+    const begun = performance.now();
     try {
-      if (!(await endInTime(async () => await saver?.cutBeforeStop(), LAST_CUT_MS))) leftMs -= LAST_CUT_MS;
+      await endInTime(async () => await saver?.cutBeforeStop(), LAST_CUT_MS);
     } catch (failure) {
       saver = null;
       throw failure;
+    } finally {
+      // A process that was paused meanwhile still needs time for its last writes.
+      leftMs -= Math.min(performance.now() - begun, LAST_CUT_MS);
     }
   };
   await endAll(
