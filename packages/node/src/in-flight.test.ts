@@ -1,7 +1,6 @@
 /** Entries that come and go, by number. */
 
-import { getHeapSpaceStatistics, setFlagsFromString } from "node:v8";
-import { runInNewContext } from "node:vm";
+import { execFileSync } from "node:child_process";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { InFlight } from "./in-flight.ts";
@@ -53,26 +52,39 @@ test("keeps the remaining calls when it shrinks after a burst", () => {
   expect(calls.capacity).toBe(1024);
 });
 
-setFlagsFromString("--expose-gc");
-/** Collects only what is new, as V8 does most of the time. */
-const collectNew = runInNewContext("() => gc({ type: 'minor' })");
-
-/** The size of the part of memory that is rarely collected. */
-function oldBytes(): number {
-  return getHeapSpaceStatistics().find(({ space_name: name }) => name === "old_space")?.space_used_size ?? 0;
+/** How much the part of memory grows that is rarely collected, while calls of 32 MB in all come and go in `table`. */
+function keptBytes(table: string, take: string, burst: number): number {
+  const script = `
+    import { getHeapSpaceStatistics } from "node:v8";
+    import { InFlight } from ${JSON.stringify(new URL("in-flight.ts", import.meta.url))};
+    const oldBytes = () => getHeapSpaceStatistics().find((space) => space.space_name === "old_space").space_used_size;
+    const collectNew = () => gc({ type: "minor" });
+    const earlier = ${table};
+    for (let at = 0; at < ${burst}; at++) {
+      earlier.set(at, at);
+      if (at % 200 === 0) collectNew();
+    }
+    const calls = ${table};
+    // Only tables that have got old can keep calls alive.
+    for (let times = 0; times < 3; times++) collectNew();
+    const before = oldBytes();
+    for (let at = 1; at <= 20_000; at++) {
+      calls.set(at, Array.from({ length: 200 }, () => 0));
+      calls.${take}(at - 100);
+      if (at % 2_000 === 0) collectNew();
+    }
+    console.log(String(oldBytes() - before));`;
+  // The result must not depend on other tests, on V8's threads, or on a full collection.
+  const memory = ["--min-semi-space-size=16", "--max-semi-space-size=16", "--initial-old-space-size=256"];
+  const flags = ["--expose-gc", "--single-threaded", "--no-incremental-marking", ...memory];
+  const words = [...flags, "--import", import.meta.resolve("tsx"), "--input-type=module", "--eval", script];
+  return Number.parseInt(execFileSync(process.execPath, words, { encoding: "utf8" }), 10);
 }
 
-test("ended calls are garbage at once, which those in a Map are not", () => {
-  const calls = new InFlight<object>(1);
-  const newCall = (): object => Array.from({ length: 200 }, () => 0);
-  calls.set(0, newCall());
-  // Only tables that have got old can keep calls alive.
-  for (let times = 0; times < 3; times++) collectNew();
-  const before = oldBytes();
-  for (let at = 1; at <= 20_000; at++) {
-    calls.set(at, newCall());
-    calls.take(at - 100);
-    if (at % 2_000 === 0) collectNew();
-  }
-  expect(oldBytes() - before).toBeLessThan(3_000_000);
+test.each([0, 20_000])("ended calls are garbage at once, after a burst of %i", (burst) => {
+  expect(keptBytes("new InFlight(1)", "take", burst)).toBeLessThan(3_000_000);
+});
+
+test("those in a Map are not", () => {
+  expect(keptBytes("new Map()", "delete", 0)).toBeGreaterThan(3_000_000);
 });

@@ -8,8 +8,6 @@ const CAPACITY_KEPT = 1024;
 /** Clients choose the numbers of their streams, and must not be able to choose those that share a place. */
 const SEED = randomInt(2 ** 30);
 
-type Entry<V> = { readonly number: number; readonly call: V };
-
 /**
  * Calls under way, by number: a map whose entries come and go quickly. It is a hash table with linear probing.
  *
@@ -17,10 +15,15 @@ type Entry<V> = { readonly number: number; readonly call: V };
  * part of memory that is rarely collected, it keeps alive its successors there, and with them every call that they ever had. At
  * full load that costs a member a tenth of its processor time, and a quarter of its memory. An object with numbers as keys has no
  * such references, but V8 leaves its compiled code for each change of one.
+ *
+ * An entry is no object either. After a burst in which most of them have lived long, V8 would make all later ones in the part that
+ * is rarely collected, where they keep their calls alive too.
  */
 export class InFlight<V> {
   /** At most half full. No empty place lies between an entry and its home. */
-  #places: (Entry<V> | undefined)[] = emptyPlaces(CAPACITY_MIN);
+  #numbers: (number | undefined)[] = emptyPlaces(CAPACITY_MIN);
+  /** Each is at the place of its number. */
+  #calls: (V | undefined)[] = emptyPlaces(CAPACITY_MIN);
   #size = 0;
   readonly #seed: number;
 
@@ -31,7 +34,7 @@ export class InFlight<V> {
 
   /** The number of places, which the memory and the time of `all` depend on. */
   get capacity(): number {
-    return this.#places.length;
+    return this.#numbers.length;
   }
 
   get size(): number {
@@ -39,73 +42,81 @@ export class InFlight<V> {
   }
 
   has(number: number): boolean {
-    return this.#places[this.#placeOf(number)] !== undefined;
+    return this.#numbers[this.#placeOf(number)] !== undefined;
   }
 
   get(number: number): V | undefined {
-    return this.#places[this.#placeOf(number)]?.call;
+    return this.#calls[this.#placeOf(number)];
   }
 
   set(number: number, call: V): void {
     const place = this.#placeOf(number);
-    if (this.#places[place] === undefined) this.#size += 1;
-    this.#places[place] = { number, call };
-    if (2 * this.#size > this.#places.length) this.#resize(2 * this.#places.length);
+    if (this.#numbers[place] === undefined) this.#size += 1;
+    this.#numbers[place] = number;
+    this.#calls[place] = call;
+    if (2 * this.#size > this.#numbers.length) this.#resize(2 * this.#numbers.length);
   }
 
   /** Returns the call that was removed, if there was one. */
   take(number: number): V | undefined {
     const place = this.#placeOf(number);
-    const entry = this.#places[place];
-    if (entry === undefined) return undefined;
+    if (this.#numbers[place] === undefined) return undefined;
+    const call = this.#calls[place];
     this.#size -= 1;
     this.#closeGap(place);
     const { capacity } = this;
     if (capacity > CAPACITY_KEPT && 16 * this.#size < capacity) this.#resize(capacity / 2);
-    return entry.call;
+    return call;
   }
 
   /** The calls by ascending number. The list does not change if some are removed. */
   all(): readonly V[] {
-    const entries = this.#places.filter((entry) => entry !== undefined);
-    return entries.sort((a, b) => a.number - b.number).map(({ call }) => call);
+    const numbers = this.#numbers.filter((number) => number !== undefined);
+    return numbers.sort((a, b) => a - b).map((number) => this.get(number) as V);
   }
 
   clear(): void {
-    this.#places = emptyPlaces(CAPACITY_MIN);
-    this.#size = 0;
+    this.#empty(CAPACITY_MIN);
   }
 
   /** The place of this number's entry, or the empty one for it. */
   #placeOf(number: number): number {
-    const places = this.#places;
-    const mask = places.length - 1;
+    const numbers = this.#numbers;
+    const mask = numbers.length - 1;
     for (let place = hashOf(number ^ this.#seed) & mask; ; place = (place + 1) & mask) {
-      const entry = places[place];
-      if (entry === undefined || entry.number === number) return place;
+      const found = numbers[place];
+      if (found === undefined || found === number) return place;
     }
   }
 
   /** Empties a place, and moves back the later entries that a search would no longer reach. */
   #closeGap(first: number): void {
-    const places = this.#places;
-    const mask = places.length - 1;
+    const numbers = this.#numbers;
+    const mask = numbers.length - 1;
     let gap = first;
     for (let place = (gap + 1) & mask; ; place = (place + 1) & mask) {
-      const entry = places[place];
-      if (entry === undefined) break;
-      const fromHome = (place - hashOf(entry.number ^ this.#seed)) & mask;
+      const number = numbers[place];
+      if (number === undefined) break;
+      const fromHome = (place - hashOf(number ^ this.#seed)) & mask;
       if (fromHome < ((place - gap) & mask)) continue;
-      places[gap] = entry;
+      numbers[gap] = number;
+      this.#calls[gap] = this.#calls[place];
       gap = place;
     }
-    places[gap] = undefined;
+    numbers[gap] = undefined;
+    this.#calls[gap] = undefined;
   }
 
   #resize(capacity: number): void {
-    const before = this.#places;
-    this.#places = emptyPlaces(capacity);
-    for (const entry of before) if (entry !== undefined) this.#places[this.#placeOf(entry.number)] = entry;
+    const [numbers, calls] = [this.#numbers, this.#calls];
+    this.#empty(capacity);
+    for (const [place, number] of numbers.entries()) if (number !== undefined) this.set(number, calls[place] as V);
+  }
+
+  #empty(capacity: number): void {
+    this.#numbers = emptyPlaces(capacity);
+    this.#calls = emptyPlaces(capacity);
+    this.#size = 0;
   }
 }
 
