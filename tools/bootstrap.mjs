@@ -25,11 +25,11 @@ function requireNode() {
   fail(`Quorate needs Node ${versions.join(", or ")}; this is Node ${process.versions.node}.`);
 }
 
-/** On Node 22.2 to 22.11 the commands run, but npm leaves out the binaries of vitest and the linters. */
+/** On Node 22.2 to 22.11 the commands run, but npm leaves out the binaries of vitest, the linters and the formatter. */
 function requireNodeOfTools() {
   const script = process.env.npm_lifecycle_event ?? "";
   const [major, minor] = process.versions.node.split(".").map(Number);
-  if (major !== 22 || minor >= 12 || !/^(test|verify|lint|fix|unused)\b/.test(script)) return;
+  if (major !== 22 || minor >= 12 || !/^(test|verify|lint|fix|format|unused)\b/.test(script)) return;
   const own = process.versions.node;
   fail(`npm run ${script} needs Node 22.12 or newer; this is Node ${own}. Update it, and delete node_modules.`);
 }

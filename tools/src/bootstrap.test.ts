@@ -134,6 +134,7 @@ test.each([`^${major}.0 || >=999.1`, `^${major - 2}.0 || >=${major - 1}.99`])("a
 test.each([
   ["22.11.0", "test:long", true],
   ["22.11.0", "check", false],
+  ["22.11.0", "format", true],
   ["22.12.0", "test", false],
 ])("with Node %s, npm run %s is refused: %s", (version, script, isRefused) => {
   const pretend = `Object.defineProperty(process.versions, "node", { value: "${version}" });

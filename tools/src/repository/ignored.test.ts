@@ -1,4 +1,4 @@
-/** Files that readers of the documents create in a clone are ignored: git, the linter, prettier and knip all use .gitignore. */
+/** Files that readers of the documents create in a clone are ignored: git, the linter, oxfmt and knip all use .gitignore. */
 
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";

@@ -17,23 +17,20 @@ test.concurrent("help names the commands, their common option and the exit codes
   }
 });
 
-test.concurrent(
-  "a spec of the user's own, with its manifest: all gate models, one of which breaks as expected",
-  async () => {
-    const { stdout, stderr, code } = await workplace.check("run", "counter.ts");
-    expect(code).toBe(EXIT.ok);
-    expect(stderr).toBe("");
-    expect(stdout).toMatch(TLC_LINES);
-    expect(stdout).toMatch(/^counter\.ts:holds \(all by default\)\n {2}ok {2}always {4}isSmall: holds\n/);
-    expect(stdout).toContain("ok  sometimes atGoal: reached in an initial state\n");
-    expect(stdout).toMatch(/\n {2}action {5}taken {2}new states {2}known states\n {2}count {10}3 {11}3 {13}0\n/);
-    expect(stdout).toMatch(/\n {2}leave {10}0 {11}0 {13}0 {2}never enabled\n/);
-    expect(stdout).toContain("5 states generated, 4 distinct states found, 0 states left on queue.");
-    expect(stdout).toContain("The depth of the complete state graph search is 4.");
-    expect(stdout).toContain("counter.ts:breaks (max=5, small=5, others by default)");
-    expect(stdout).toContain("As expected: isSmall breaks.");
-  },
-);
+test.concurrent("a spec of the user's own, with its manifest: all gate models, one of which breaks as expected", async () => {
+  const { stdout, stderr, code } = await workplace.check("run", "counter.ts");
+  expect(code).toBe(EXIT.ok);
+  expect(stderr).toBe("");
+  expect(stdout).toMatch(TLC_LINES);
+  expect(stdout).toMatch(/^counter\.ts:holds \(all by default\)\n {2}ok {2}always {4}isSmall: holds\n/);
+  expect(stdout).toContain("ok  sometimes atGoal: reached in an initial state\n");
+  expect(stdout).toMatch(/\n {2}action {5}taken {2}new states {2}known states\n {2}count {10}3 {11}3 {13}0\n/);
+  expect(stdout).toMatch(/\n {2}leave {10}0 {11}0 {13}0 {2}never enabled\n/);
+  expect(stdout).toContain("5 states generated, 4 distinct states found, 0 states left on queue.");
+  expect(stdout).toContain("The depth of the complete state graph search is 4.");
+  expect(stdout).toContain("counter.ts:breaks (max=5, small=5, others by default)");
+  expect(stdout).toContain("As expected: isSmall breaks.");
+});
 
 test.concurrent("a counterexample: numbered steps, what changed, the property, and how to replay it", async () => {
   const { stdout, code } = await workplace.check(

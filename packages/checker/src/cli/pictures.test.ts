@@ -12,30 +12,27 @@ afterAll(() => workplace.remove());
 
 const broken = ["run", "./counter.ts", "--set", "small=2"];
 
-test.concurrent(
-  "a counterexample is saved as a page beside its trace, and in other forms if the user wants",
-  async () => {
-    const files = ["--trace", "a/small.itf.json", "--svg", "a/small.svg", "--mermaid", "a/small.mmd"];
-    const { stdout, stderr, code } = await workplace.check(...broken, ...files, "--json");
-    expect(code).toBe(EXIT.safety);
-    expect(stderr).toContain("To see it as a picture, open a/small.html in a browser.\n");
-    const { properties } = JSON.parse(stdout);
-    expect(properties[0]).toEqual({
-      name: "isSmall",
-      kind: "always",
-      verdict: "violated",
-      trace: "a/small.itf.json",
-      html: "a/small.html",
-      svg: "a/small.svg",
-      mermaid: "a/small.mmd",
-    });
-    for (const file of ["a/small.html", "a/small.svg"]) {
-      expect(workplace.read(file)).toContain("Property isSmall does not hold in state 3.");
-      expect(workplace.read(file)).toContain("({ counter }) =&gt; counter &lt; small");
-    }
-    expect(workplace.read("a/small.mmd")).toMatch(/^sequenceDiagram\n {2}participant l0 as action\n/);
-  },
-);
+test.concurrent("a counterexample is saved as a page beside its trace, and in other forms if the user wants", async () => {
+  const files = ["--trace", "a/small.itf.json", "--svg", "a/small.svg", "--mermaid", "a/small.mmd"];
+  const { stdout, stderr, code } = await workplace.check(...broken, ...files, "--json");
+  expect(code).toBe(EXIT.safety);
+  expect(stderr).toContain("To see it as a picture, open a/small.html in a browser.\n");
+  const { properties } = JSON.parse(stdout);
+  expect(properties[0]).toEqual({
+    name: "isSmall",
+    kind: "always",
+    verdict: "violated",
+    trace: "a/small.itf.json",
+    html: "a/small.html",
+    svg: "a/small.svg",
+    mermaid: "a/small.mmd",
+  });
+  for (const file of ["a/small.html", "a/small.svg"]) {
+    expect(workplace.read(file)).toContain("Property isSmall does not hold in state 3.");
+    expect(workplace.read(file)).toContain("({ counter }) =&gt; counter &lt; small");
+  }
+  expect(workplace.read("a/small.mmd")).toMatch(/^sequenceDiagram\n {2}participant l0 as action\n/);
+});
 
 test.concurrent("a file of the user's own is never replaced by a page that was not asked for", async () => {
   workplace.write("b/notes.html", "<p>mine</p>");
@@ -45,15 +42,12 @@ test.concurrent("a file of the user's own is never replaced by a page that was n
   expect(workplace.read("b/notes.html")).toBe("<p>mine</p>");
 });
 
-test.concurrent(
-  "a trace for another program comes without a page, and a picture that can't be saved with a warning",
-  async () => {
-    const { stderr, code } = await workplace.check(...broken, "--trace", "/dev/null", "--svg", "counter.ts/a.svg");
-    expect(code).toBe(EXIT.safety);
-    expect(stderr).toContain("warning: there is no picture: ");
-    expect(existsSync("/dev/null.html")).toBe(false);
-  },
-);
+test.concurrent("a trace for another program comes without a page, and a picture that can't be saved with a warning", async () => {
+  const { stderr, code } = await workplace.check(...broken, "--trace", "/dev/null", "--svg", "counter.ts/a.svg");
+  expect(code).toBe(EXIT.safety);
+  expect(stderr).toContain("warning: there is no picture: ");
+  expect(existsSync("/dev/null.html")).toBe(false);
+});
 
 test.concurrent("a saved trace becomes a picture when it is replayed", async () => {
   await workplace.check(...broken, "--trace", "c/small.json");

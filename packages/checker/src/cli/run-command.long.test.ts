@@ -267,17 +267,14 @@ test.concurrent.each<readonly [string, readonly string[], string]>([
   expect(stdout.slice(0, title.length)).toBe(title);
 });
 
-test.concurrent(
-  "a trace that can't be saved is still printed, and the exit code is that of the violation",
-  async () => {
-    const words = ["counter.ts", "--set", "small=2", "--trace", "package.json/x"];
-    const { stdout, stderr, code } = await workplace.check("run", ...words);
-    expect(stdout).toContain("Property isSmall does not hold in state 3.");
-    expect(stdout).not.toContain("Saved as");
-    expect(stderr).toMatch(/^quorate-check: warning: the trace can't be saved: .*Name another file with --trace\.\n$/);
-    expect(code).toBe(EXIT.safety);
-  },
-);
+test.concurrent("a trace that can't be saved is still printed, and the exit code is that of the violation", async () => {
+  const words = ["counter.ts", "--set", "small=2", "--trace", "package.json/x"];
+  const { stdout, stderr, code } = await workplace.check("run", ...words);
+  expect(stdout).toContain("Property isSmall does not hold in state 3.");
+  expect(stdout).not.toContain("Saved as");
+  expect(stderr).toMatch(/^quorate-check: warning: the trace can't be saved: .*Name another file with --trace\.\n$/);
+  expect(code).toBe(EXIT.safety);
+});
 
 test.concurrent("a closed standard error does not change the result", async () => {
   const script = `(${workplace.commandLine} run counter.ts --set small=2 --json 2>&1 >unread.json; echo $? >unread.code) | true`;

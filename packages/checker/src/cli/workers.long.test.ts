@@ -44,19 +44,16 @@ test.concurrent("finds the same states, and says how many threads shared them", 
   expect(code).toBe(EXIT.ok);
 });
 
-test.concurrent(
-  "a counterexample is as short, and counts that depend on the order of threads are not checked",
-  async () => {
-    const { stdout, code } = await workplace.check("run", "grid.ts:breaks", "--workers", "3");
-    expect(stdout).toContain("Property isBelow does not hold in state 21.");
-    expect(stdout).toContain("As expected: isBelow breaks.");
-    expect(stdout).toMatch(/s with 3 workers, /);
-    expect(stdout).toMatch(TLC_LINES);
-    expect(code).toBe(EXIT.ok);
-    const replayed = await workplace.check("replay", "traces/grid-breaks-isBelow.itf.json");
-    expect(replayed.code).toBe(EXIT.safety);
-  },
-);
+test.concurrent("a counterexample is as short, and counts that depend on the order of threads are not checked", async () => {
+  const { stdout, code } = await workplace.check("run", "grid.ts:breaks", "--workers", "3");
+  expect(stdout).toContain("Property isBelow does not hold in state 21.");
+  expect(stdout).toContain("As expected: isBelow breaks.");
+  expect(stdout).toMatch(/s with 3 workers, /);
+  expect(stdout).toMatch(TLC_LINES);
+  expect(code).toBe(EXIT.ok);
+  const replayed = await workplace.check("replay", "traces/grid-breaks-isBelow.itf.json");
+  expect(replayed.code).toBe(EXIT.safety);
+});
 
 test.concurrent("a function at fault: the steps that led to it, and where in the spec", async () => {
   const { stdout, code } = await workplace.check("run", "grid.ts", "--set", "throwsAt=20", "--workers", "2");

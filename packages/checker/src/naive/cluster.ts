@@ -45,7 +45,8 @@ type Settled = { readonly now: Up; readonly released: readonly Effect<Signature>
 
 /** The event for observers, without its result. */
 type What =
-  { readonly type: "start" | "persist" } | { readonly type: "input"; readonly input: OutsideInput<Signature> };
+  | { readonly type: "start" | "persist" }
+  | { readonly type: "input"; readonly input: OutsideInput<Signature> };
 
 type State = {
   readonly nodes: { readonly [id: string]: Local };

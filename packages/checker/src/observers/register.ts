@@ -4,10 +4,12 @@ import type { Plain } from "@quorate/core";
 import type { SequentialSpecification } from "./linearizability.ts";
 
 export type RegisterOperation<Value extends Plain> =
-  { readonly type: "read" } | { readonly type: "write"; readonly value: Value };
+  | { readonly type: "read" }
+  | { readonly type: "write"; readonly value: Value };
 
 export type RegisterResult<Value extends Plain> =
-  { readonly type: "readOk"; readonly value: Value } | { readonly type: "writeOk" };
+  | { readonly type: "readOk"; readonly value: Value }
+  | { readonly type: "writeOk" };
 
 /** A register with the value `initial` before the first write. Its state is its value. */
 export function register<Value extends Plain>(

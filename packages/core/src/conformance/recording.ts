@@ -19,7 +19,8 @@ export interface Probe<S extends Signature> {
 
 /** The end of a call. */
 export type Outcome<T> =
-  { readonly type: "returned"; readonly value: T } | { readonly type: "threw"; readonly error: unknown };
+  | { readonly type: "returned"; readonly value: T }
+  | { readonly type: "threw"; readonly error: unknown };
 
 /** The arguments of `step`. */
 interface Arguments<S extends Signature> {

@@ -24,7 +24,8 @@ export type FirstDeliveryVolatile<T extends Signature> = {
 
 /** A message of the total order broadcast, or a proposal for the node that accepts broadcasts. */
 export type FirstDeliveryMessage<T extends Signature> =
-  { readonly type: "order"; readonly message: T["message"] } | { readonly type: "proposal"; readonly value: Plain };
+  | { readonly type: "order"; readonly message: T["message"] }
+  | { readonly type: "proposal"; readonly value: Plain };
 
 /**
  * Consensus on the first message that the total order broadcast T delivers. The timer `proposal` runs while this node has a

@@ -171,7 +171,12 @@ export type SnapshotChunk = {
 };
 
 export type RoundsMessage<C extends Signature> =
-  ConsensusMessage<C> | Spread | Alive | Behind | Decisions | SnapshotChunk;
+  | ConsensusMessage<C>
+  | Spread
+  | Alive
+  | Behind
+  | Decisions
+  | SnapshotChunk;
 
 /** The transport reports that messages to `node` may have been lost, as soon as messages can arrive again. No answer. */
 export type ReportLoss = { readonly type: "reportLoss"; readonly node: NodeId };

@@ -7,7 +7,8 @@ import type { Deliver, Readable } from "../total-order/index.ts";
 
 /** An entry of the log. Only commands are delivered; all others are the protocol's own. */
 export type LogEntry =
-  { readonly type: "command"; readonly command: Plain } | { readonly type: "noop" | "configuration" | "hole" };
+  | { readonly type: "command"; readonly command: Plain }
+  | { readonly type: "noop" | "configuration" | "hole" };
 
 /** A read that can be answered once everything up to `index` has been delivered here. */
 export type KnownRead = { readonly id: Plain; readonly index: number };

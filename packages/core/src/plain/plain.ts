@@ -5,7 +5,13 @@
  * Integers are safe integers. `undefined`, functions, class instances and cycles are not plain.
  */
 export type Plain =
-  null | boolean | number | string | Uint8Array | readonly Plain[] | { readonly [field: string]: Plain };
+  | null
+  | boolean
+  | number
+  | string
+  | Uint8Array
+  | readonly Plain[]
+  | { readonly [field: string]: Plain };
 
 /** `Array.isArray` does not narrow readonly arrays. */
 export function isList(value: Plain | undefined): value is readonly Plain[] {

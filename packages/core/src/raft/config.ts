@@ -27,7 +27,8 @@ export type RaftOptions = FlowOptions & {
    * `checkQuorum`, and are only as reliable as the clocks. Default: by asking.
    */
   readonly reads?:
-    { readonly type: "index" } | { readonly type: "lease"; readonly leaseTicks: number; readonly driftTicks: number };
+    | { readonly type: "index" }
+    | { readonly type: "lease"; readonly leaseTicks: number; readonly driftTicks: number };
   /**
    * After this many heartbeats without an answer, a message with entries or a chunk of a snapshot counts as lost and is sent
    * again. Default: 1. If this is too low, slow messages are sent twice. If the transport reports losses by `reportLoss`, use a

@@ -112,7 +112,13 @@ export type EndRecord = {
 };
 
 export type NodeRecord =
-  HeaderRecord | StartRecord | ResumeRecord | StepRecord | FlushedRecord | LeftRecord | EndRecord;
+  | HeaderRecord
+  | StartRecord
+  | ResumeRecord
+  | StepRecord
+  | FlushedRecord
+  | LeftRecord
+  | EndRecord;
 
 /** The record of `effect`. */
 export function effectRecord<S extends Signature>({ digest }: Digester, effect: Effect<S>): EffectRecord {

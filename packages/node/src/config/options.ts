@@ -7,7 +7,8 @@ export type InitialMember = { readonly name: string; readonly peerUrls: readonly
 
 /** Automatic compaction: removes revisions older than a time, or all except the newest ones. */
 export type AutoCompaction =
-  { readonly mode: "periodic"; readonly everyMs: number } | { readonly mode: "revision"; readonly kept: number };
+  | { readonly mode: "periodic"; readonly everyMs: number }
+  | { readonly mode: "revision"; readonly kept: number };
 
 export type LogLevel = "debug" | "info" | "warn" | "error" | "fatal";
 

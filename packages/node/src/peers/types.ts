@@ -192,7 +192,12 @@ export type PeerErrorCode =
  * - notAllowed: the certificate does not have an allowed name
  */
 export type RefusalCode =
-  "clusterMismatch" | "wrongMember" | "notMember" | "removed" | "versionMismatch" | "notAllowed";
+  | "clusterMismatch"
+  | "wrongMember"
+  | "notMember"
+  | "removed"
+  | "versionMismatch"
+  | "notAllowed";
 
 /**
  * The message to a member that was removed while it was down: the cluster, the member, and the number of entries that the

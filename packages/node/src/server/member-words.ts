@@ -73,7 +73,9 @@ const leaseAnswer: z.ZodType<LeaseAnswer> = z.discriminatedUnion("type", [
 ]);
 
 export type ChangeAnswer =
-  { readonly type: "yes" } | { readonly type: "no"; readonly fault: MemberFault } | { readonly type: "notLeader" };
+  | { readonly type: "yes" }
+  | { readonly type: "no"; readonly fault: MemberFault }
+  | { readonly type: "notLeader" };
 
 const changeAnswer: z.ZodType<ChangeAnswer> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("yes") }),

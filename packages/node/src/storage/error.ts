@@ -12,7 +12,14 @@ import { hasRoom } from "./room.ts";
  * - unusable: an error of the disk or its permissions.
  */
 export type StorageFault =
-  "locked" | "corrupt" | "otherCluster" | "otherMember" | "otherFormat" | "otherVersion" | "full" | "unusable";
+  | "locked"
+  | "corrupt"
+  | "otherCluster"
+  | "otherMember"
+  | "otherFormat"
+  | "otherVersion"
+  | "full"
+  | "unusable";
 
 /** A directory can't be used. The message contains the reason, the place and a remedy. */
 export class StorageError extends Error {

@@ -13,7 +13,8 @@ import type { KeyRange, KeyValue, RangeOp, RangeResult, StoreError } from "./typ
 import { countAt, countNow, eachKeyNow, isVisible, keyAt, versionsBackwards, versionsIn } from "./versions.ts";
 
 export type RangeAnswer = { readonly revision: number } & (
-  { readonly ok: true; readonly value: RangeResult } | { readonly ok: false; readonly error: StoreError }
+  | { readonly ok: true; readonly value: RangeResult }
+  | { readonly ok: false; readonly error: StoreError }
 );
 
 /** The keys of a range. The answer's `revision` is always the store's newest one. */

@@ -11,7 +11,14 @@ import { Sessions } from "./sessions.ts";
 export type { Counts, Verdict, Workload } from "./client-kind.ts";
 
 export type ClientName =
-  "registers" | "transactions" | "largeValues" | "manyKeys" | "oldReads" | "lateWatchers" | "sessions" | "leases";
+  | "registers"
+  | "transactions"
+  | "largeValues"
+  | "manyKeys"
+  | "oldReads"
+  | "lateWatchers"
+  | "sessions"
+  | "leases";
 
 /** The largest values that fit into a request of 1.5 MiB, the default limit: alone, and in a transaction of 128, the limit too. */
 const VALUE_BYTES_MAX = 1_572_000;
