@@ -28,7 +28,8 @@ type Replay = {
   readonly name: string;
   readonly keys: Keys;
   readonly from: number;
-  readonly seen: Seen[] /** The member has said that nothing is missing up to this revision. */;
+  readonly seen: Seen[];
+  /** The member has said that nothing is missing up to this revision. */
   through: number;
 };
 
