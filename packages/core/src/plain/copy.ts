@@ -13,7 +13,21 @@ function copyPart(value: unknown): unknown {
   if (value instanceof Uint8Array) return Uint8Array.from(value);
   if (Array.isArray(value)) return value.map(copyPart);
   if (isInstance(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([field, part]) => [field, copyPart(part)]));
+  return copyRecord(value as Fields);
+}
+
+type Fields = Record<string, unknown>;
+
+/** Several times as fast as `Object.fromEntries`. */
+function copyRecord(record: Fields): Fields {
+  let copied: Fields = {};
+  for (const field of Object.keys(record)) {
+    const part = copyPart(record[field]);
+    // An assignment would set the prototype.
+    if (field === "__proto__") copied = { ...copied, [field]: part };
+    else copied[field] = part;
+  }
+  return copied;
 }
 
 /** A deeply frozen copy of `value`. Byte strings can't be frozen in JavaScript and stay as they are. */
