@@ -92,7 +92,7 @@ class Past {
   before(ms: number, now: number, value: number): number {
     const then = this.#marks.findLastIndex(({ at }) => now - at >= ms);
     // Another leader may have removed the end of the log. Its entries there are new.
-    this.#marks = this.#marks.slice(Math.max(0, then)).map((mark) => ({ ...mark, value: Math.min(mark.value, value) }));
+    this.#marks = this.#marks.slice(Math.max(0, then)).map((mark) => (mark.value > value ? { ...mark, value } : mark));
     this.#marks.push({ at: now, value });
     return then === -1 ? 0 : (this.#marks[0]?.value ?? 0);
   }
