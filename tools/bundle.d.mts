@@ -11,6 +11,8 @@ export type Bundling = {
   readonly external?: readonly string[];
   /** Receives the texts of the sources, since a file may change while others are compiled. */
   readonly texts?: Map<string, string>;
+  /** Returns the text to compile in place of a source's own. */
+  readonly edit?: (source: string, path: string) => string;
 };
 
 /** Writes a module for each source, and others for what they share. The result has paths relative to the clone. */

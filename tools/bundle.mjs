@@ -53,7 +53,7 @@ export async function bundleScript(options) {
   return await bundle(options, SCRIPT, placeOf);
 }
 
-async function bundle({ sources, base, folder, texts = new Map(), external = [] }, form, placeOf) {
+async function bundle({ sources, base, folder, texts = new Map(), external = [], edit = unedited }, form, placeOf) {
   const { metafile } = await build({
     absWorkingDir: ROOT,
     entryPoints: [...sources],
@@ -70,14 +70,16 @@ async function bundle({ sources, base, folder, texts = new Map(), external = [] 
     metafile: true,
     logLevel: "silent",
     define: { "import.meta": "importMeta" },
-    plugins: [asInNode(texts, placeOf)],
+    plugins: [asInNode(texts, placeOf, edit)],
     // The options above are all that counts.
     tsconfigRaw: {},
   });
   return metafile;
 }
 
-const asInNode = (texts, placeOf) => ({
+const unedited = (source) => source;
+
+const asInNode = (texts, placeOf, edit) => ({
   name: "as-in-node",
   setup(bundler) {
     // Node finds the names that a package in the older format exports, esbuild does not.
@@ -89,7 +91,7 @@ const asInNode = (texts, placeOf) => ({
       texts.set(relative(ROOT, path), source);
       // A source finds other files by its place. This is on the first line, so that all lines keep their numbers.
       const prefix = source.includes("import.meta") ? `const importMeta = ${placeOf(path)}; ` : "";
-      return { contents: prefix + source, loader: path.endsWith(".ts") ? "ts" : "js" };
+      return { contents: prefix + edit(source, path), loader: path.endsWith(".ts") ? "ts" : "js" };
     });
   },
 });

@@ -23,7 +23,7 @@ export type ProcessOptions = {
   readonly onOwnEnd: (ending: Ending) => void;
 };
 
-/** Starting takes seconds of processor time, and longer on a busy machine. */
+/** On a busy machine a start takes long. */
 const START_MS = 120_000;
 const STOP_MS = 60_000;
 const ANSWER_MS = 10_000;

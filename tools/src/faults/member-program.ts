@@ -1,18 +1,15 @@
-/** Builds the program that members run: the node's present source as one file, which starts in a third of the time. */
+/** Builds the program that members run: the node's present source as one script, which starts as that of `quorate` does. */
 
-import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { build } from "esbuild";
-import type { Plugin } from "esbuild";
-import { z } from "zod";
+import { bundleScript } from "../../bundle.mjs";
 import { editOf } from "./edit.ts";
 import type { Edit } from "./edit.ts";
 
-const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
+const HERE = fileURLToPath(new URL(".", import.meta.url));
+const ROOT = join(HERE, "../../..");
 const NODE = join(ROOT, "packages/node");
-
-const manifest = z.object({ dependencies: z.record(z.string(), z.string()) });
 
 /**
  * Writes the program to `directory`, with these edits, and returns its path. The source itself does not change.
@@ -21,37 +18,16 @@ const manifest = z.object({ dependencies: z.record(z.string(), z.string()) });
  */
 export async function buildMember(directory: string, edits: readonly Edit[]): Promise<string> {
   const folder = join(directory, "member");
-  mkdirSync(folder);
-  // The program finds these relative to itself, as the node's source does.
+  // For the packages that the script loads only when it needs them.
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
-  symlinkSync(join(NODE, "package.json"), join(directory, "package.json"));
-  symlinkSync(join(NODE, "src/api/proto"), join(folder, "proto"));
-  const { dependencies } = manifest.parse(JSON.parse(readFileSync(join(NODE, "package.json"), "utf8")));
-  const program = join(folder, "program.mjs");
-  await build({
-    entryPoints: [fileURLToPath(new URL("member.ts", import.meta.url))],
-    outfile: program,
-    bundle: true,
-    platform: "node",
-    format: "esm",
-    target: "node20",
-    external: Object.keys(dependencies).filter((name) => !name.startsWith("@quorate/")),
-    plugins: [withEdits(edits)],
-    logLevel: "silent",
+  await bundleScript({
+    sources: [fileURLToPath(new URL("member.ts", import.meta.url))],
+    base: HERE,
+    folder,
+    edit: (source, path) => edits.filter(({ file }) => join(NODE, "src", file) === path).reduce(editOf, source),
   });
+  const runner = JSON.stringify(join(NODE, "bin/stored-code.cjs"));
+  const program = join(folder, "start.cjs");
+  writeFileSync(program, `require(${runner}).runStored(${JSON.stringify(join(folder, "member.cjs"))});\n`);
   return program;
-}
-
-function withEdits(all: readonly Edit[]): Plugin {
-  return {
-    name: "edits",
-    setup(bundler) {
-      bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => {
-        const edits = all.filter(({ file }) => join(NODE, "src", file) === path);
-        return edits.length === 0
-          ? undefined
-          : { contents: edits.reduce(editOf, readFileSync(path, "utf8")), loader: "ts" };
-      });
-    },
-  };
 }

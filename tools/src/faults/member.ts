@@ -25,7 +25,12 @@ process.on("message", () => {
   // The only message is a request for the time.
   process.send?.({ type: "time", wallMs: Date.now() });
 });
-try {
+
+/** The exports that `packages/node/bin/stored-code.cjs` expects. This program changes none of V8's settings for its start. */
+export const serving: Promise<{ readonly isRestart: boolean }> = start().catch(end);
+export const withUsualFlags = <T>(act: () => T): T => act();
+
+async function start(): Promise<{ readonly isRestart: boolean }> {
   const node = await startNode(options, {
     log: { debug: () => undefined, info: say, warn: say },
     member: {
@@ -57,7 +62,6 @@ try {
   process.on("SIGTERM", () => {
     void node.stop().then(() => process.exit(0));
   });
-  end(await node.failed);
-} catch (error) {
-  end(error);
+  node.failed.then(end, end);
+  return { isRestart: false };
 }
