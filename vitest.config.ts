@@ -18,6 +18,21 @@ const WAITING: readonly string[] = ["node"];
 /** The same is true of the fault harness's tests, which take longest of all. Vitest would run such short files last. */
 const FAULTS = "/tools/src/faults/";
 
+const ROOT = fileURLToPath(new URL(".", import.meta.url)).replaceAll("\\", "/");
+
+/** Vitest watches only the modules that it has loaded itself. */
+const IS_SINGLE_RUN = process.argv.includes("run");
+
+/**
+ * Lets Node import the sources in these folders. Where vitest does, each use of an import calls a getter, and tests that compute
+ * take a fifth longer. But only there `vi.spyOn` can replace an export.
+ */
+function importedByNode(...folders: readonly string[]) {
+  const root = ROOT.replaceAll(/[^\w/]/g, "\\$&");
+  const sources = new RegExp(`^${root}(${folders.join("|")})/.*(?<!\\.test)\\.ts$`);
+  return { deps: { external: IS_SINGLE_RUN ? [sources, /source-hooks\.mjs$/] : [] } };
+}
+
 /**
  * A project's tests without the long ones. Their files share processes, since each leaves nothing behind: starting a process
  * and loading all modules again takes longer than most tests.
@@ -52,14 +67,15 @@ const config: ViteUserConfig = defineConfig({
       project("node", "packages/node", ["src/pages/testing/equality.ts"]),
       project("specs", "specs"),
       project("tools", "tools"),
-      { extends: true, test: { name: "long", include: [LONG] } },
+      { extends: true, test: { name: "long", include: [LONG], server: importedByNode("packages/node") } },
       // npm takes minutes on a busy machine, several times in each of these.
       {
         extends: true,
         test: { name: "long-packages", include: [INSTALL], testTimeout: 1_800_000, hookTimeout: 1_800_000 },
       },
     ],
-    setupFiles: [fileURLToPath(new URL("tools/src/random-tests/setup.ts", import.meta.url))],
+    server: importedByNode("packages/core", "packages/checker", "specs"),
+    setupFiles: [`${ROOT}tools/src/random-tests/setup.ts`],
     // More than there are processors, since many tests wait.
     maxWorkers: 2 * availableParallelism(),
     // Each of a file's concurrent tests starts its own process.
