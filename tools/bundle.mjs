@@ -36,7 +36,7 @@ const SCRIPT = {
   supported: { "dynamic-import": false },
   // Node has getters for these globals, which V8 would call at each use.
   banner: {
-    js: "(function (require, module, exports, placeOf) { const { Buffer, performance, process } = globalThis;",
+    js: `(function (require, module, exports, placeOf) { "use strict"; const { Buffer, performance, process } = globalThis;`,
   },
   footer: { js: "})" },
 };

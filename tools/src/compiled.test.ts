@@ -206,3 +206,9 @@ test("a script that imports the former start file goes on when the command has e
   const wrapper = join(plant({ "wrapper.mjs": script }), "wrapper.mjs");
   expect(spawnSync(process.execPath, [wrapper, "snapshot", "status", wrapper]).status).toBe(65);
 });
+
+test("a script is strict, as its sources are", () => {
+  const clone = new Clone("one");
+  clone.write("word.ts", `export const word = () => (Object.freeze({ a: "one" }).a = "two");`);
+  expect(clone.start().stderr).toContain("Cannot assign to read only property 'a'");
+});

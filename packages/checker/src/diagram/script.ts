@@ -16,6 +16,8 @@ export async function browserScript(path: `${string}.ts`): Promise<string> {
     write: false,
     minify: true,
     format: "iife",
+    // Modules are strict by themselves, a script is not.
+    banner: { js: `"use strict";` },
     platform: "browser",
     target: "es2022",
     charset: "utf8",

@@ -74,7 +74,7 @@ async function bundledEngine(): Promise<string> {
     // The engine is our own code, so the user's tsconfig.json must not apply to it.
     tsconfigRaw: {},
   });
-  return `(function (require, module) {${bundle.outputFiles[0]?.text ?? ""}\n})`;
+  return `(function (require, module) {"use strict";${bundle.outputFiles[0]?.text ?? ""}\n})`;
 }
 
 /** @param searches how many run at the same time; by default, enough for all processors */
