@@ -1,7 +1,7 @@
 /** Builds the program that members run: the node's present source as one script, which starts as that of `quorate` does. */
 
 import { symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { bundleScript } from "../../bundle.mjs";
 import { editOf } from "./edit.ts";
@@ -17,15 +17,17 @@ const NODE = join(ROOT, "packages/node");
  * @throws Error (by rejection) if an edit does not apply
  */
 export async function buildMember(directory: string, edits: readonly Edit[]): Promise<string> {
-  const folder = join(directory, "member");
+  const folder = resolve(directory, "member");
   // For the packages that the script loads only when it needs them.
   symlinkSync(join(ROOT, "node_modules"), join(directory, "node_modules"));
-  await bundleScript({
+  const { inputs } = await bundleScript({
     sources: [fileURLToPath(new URL("member.ts", import.meta.url))],
     base: HERE,
     folder,
     edit: (source, path) => edits.filter(({ file }) => join(NODE, "src", file) === path).reduce(editOf, source),
   });
+  const unused = edits.find(({ file }) => !(`packages/node/src/${file}` in inputs));
+  if (unused !== undefined) throw new Error(`The edit no longer applies: members do not run ${unused.file}.`);
   const runner = JSON.stringify(join(NODE, "bin/stored-code.cjs"));
   const program = join(folder, "start.cjs");
   writeFileSync(program, `require(${runner}).runStored(${JSON.stringify(join(folder, "member.cjs"))});\n`);
