@@ -21,7 +21,7 @@ const FAULTS = "/tools/src/faults/";
 const ROOT = fileURLToPath(new URL(".", import.meta.url)).replaceAll("\\", "/");
 
 /** Vitest watches only the modules that it has loaded itself. */
-const IS_SINGLE_RUN = process.argv.includes("run");
+const IS_SINGLE_RUN = process.argv.includes("run") && !process.argv.some((word) => /^(-w|--watch)/.test(word));
 
 /**
  * Lets Node import the sources in these folders. Where vitest does, each use of an import calls a getter, and tests that compute
