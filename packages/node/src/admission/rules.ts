@@ -53,6 +53,8 @@ export function isFounder(standing: Standing, others: number, founding: number):
  * as down while the rest can be a majority. But both must have the same voters, or each could have a majority of its own. An empty
  * directory may be a lost disk instead, and so may a second one of the same history.
  *
+ * A member that has missed changes still names the former voters. The later ones then go unnoticed, as they do while it is down.
+ *
  * @param own the voters with which the directory was made
  * @param refusing how many of them have refused it so far
  */
