@@ -25,7 +25,7 @@ const IS_SINGLE_RUN = process.argv.includes("run") && !process.argv.some((word) 
 
 /**
  * Lets Node import the sources in these folders. Where vitest does, each use of an import calls a getter, and tests that compute
- * take a fifth longer. But only there `vi.spyOn` can replace an export.
+ * take longer. But only there `vi.spyOn` can replace an export.
  */
 function importedByNode(...folders: readonly string[]) {
   const root = ROOT.replaceAll(/[^\w/]/g, "\\$&");

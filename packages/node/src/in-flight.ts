@@ -16,7 +16,7 @@ const SEED = randomInt(2 ** 30);
  * full load that costs a member a tenth of its processor time, and a quarter of its memory. An object with numbers as keys has no
  * such references, but V8 leaves its compiled code for each change of one.
  *
- * An entry is no object either. After a burst in which most of them have lived long, V8 would make all later ones in the part that
+ * Entries are not objects. After a burst in which most such objects have lived long, V8 would make all later ones in the part that
  * is rarely collected, where they keep their calls alive too.
  */
 export class InFlight<V> {

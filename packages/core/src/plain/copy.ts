@@ -18,7 +18,7 @@ function copyPart(value: unknown): unknown {
 
 type Fields = Record<string, unknown>;
 
-/** Several times as fast as `Object.fromEntries`. */
+/** A loop is faster than `Object.fromEntries`. */
 function copyRecord(record: Fields): Fields {
   let copied: Fields = {};
   for (const field of Object.keys(record)) {
