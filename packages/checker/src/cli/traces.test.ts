@@ -51,3 +51,21 @@ test("properties of step and of nodeSteps with the same name each have their own
     })),
   });
 });
+
+test("models whose names differ only in a sign each keep their trace", async () => {
+  workplace.write(
+    "skew.ts",
+    `import { flag, integer, model, spec, value } from "@quorate/checker";
+     export default spec({
+       about: "skew",
+       parameters: { skew: integer("skew", { min: -1, max: 1, default: 0 }), fenced: flag("fenced") },
+       matrix: { rows: ["skew"], columns: "fenced", claims: { safety: ["exact"] } },
+       build: ({ skew }) => model({ time: value(0) }, {
+         actions: (action) => ({ tick: action(({ time }) => ({ time: time + skew })) }),
+         always: { exact: ({ time }) => time === 0 },
+       }),
+     });`,
+  );
+  const { stdout } = await workplace.check("run", "./skew.ts");
+  expect(new Set(stdout.match(/Saved as \S+/g)).size).toBe(4);
+});

@@ -16,6 +16,11 @@ import { write } from "./write.ts";
 /** The folder below the current one for traces without a file name. */
 const FOLDER = "traces";
 
+/** The files that this command has saved, in lower case: some file systems ignore the case. */
+const taken = new Set<string>();
+
+const placeOf = (file: string): string => resolve(file).toLowerCase();
+
 export interface TraceTarget {
   readonly spec: string;
   readonly model: string;
@@ -40,7 +45,8 @@ export function saveTraces(
     if (verdict !== "violated" || trace === null) continue;
     // A named file gets the first one; several properties of runs may break.
     const isNamed = target.file !== null && saved.size === 0;
-    const file = isNamed ? target.file : freeFile(target, { name, kind }, [...saved.values()]);
+    const file = isNamed ? target.file : freeFile(target, { name, kind });
+    taken.add(placeOf(file));
     const origin = { spec: specFrom(file, target.spec), parameters: target.parameters, property: name, kind };
     const mutant = target.mutant === undefined ? {} : { mutant: target.mutant };
     const fault = write(file, itfPieces(trace, { ...origin, ...mutant }, ending?.loop));
@@ -89,17 +95,12 @@ function asPath(path: string): string {
   return isPath(parts) ? parts : `./${parts}`;
 }
 
-/** A file that is not taken. Names of properties may be the same, or differ only in what the name of a file leaves out. */
-function freeFile(
-  target: TraceTarget,
-  { name, kind }: Pick<PropertyResult, "name" | "kind">,
-  taken: readonly string[],
-): string {
+/** A file that is not taken. Names of models and properties may be the same, or differ only in what the name of a file leaves out. */
+function freeFile(target: TraceTarget, { name, kind }: Pick<PropertyResult, "name" | "kind">): string {
   for (let attempt = 0; ; attempt++) {
     const property = [name, `${name}-${kind}`][attempt] ?? `${name}-${kind}-${attempt}`;
     const file = join(FOLDER, fileName(target, property));
-    // Some file systems ignore the case.
-    if (!taken.some((other) => other.toLowerCase() === file.toLowerCase())) return file;
+    if (!taken.has(placeOf(file))) return file;
   }
 }
 
