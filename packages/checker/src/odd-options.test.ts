@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { oddOptionsOf } from "./odd-options.ts";
+import { run } from "./run.ts";
 import { countingCluster } from "./testing/counting.ts";
 
 test("a property of steps with one argument is odd, and one with none or two is not", () => {
@@ -30,3 +31,25 @@ test.for([
 ] as const)("crashes are odd only if they have a budget and no node: %j", ([faults, sentences]) => {
   expect(oddOptionsOf(countingCluster({ faults }))).toHaveLength(sentences);
 });
+
+test.for([
+  ["recovery", 1, "none", 'Give it fairness: { restart: "weak" }.'],
+  ["recovery", "unlimited", "strong", "Give it a number as faults.crashRecovery."],
+  ["recovery", 1, "weak", null],
+  ["recovery", 0, "none", null],
+  ["sometime", "unlimited", "none", null],
+] as const)(
+  "synchrony is odd if it need not come: since %s, %s crashes, restarts %s",
+  async ([since, crashRecovery, restart, advice]) => {
+    const options = {
+      network: { order: "fifo" },
+      synchrony: { timers: {}, since },
+      faults: { crashRecovery },
+      fairness: { restart },
+    } as const;
+    const subject = countingCluster({ ...options, eventually: { comes: (s) => s.synchronous } });
+    expect(oddOptionsOf(subject)).toEqual(advice === null ? [] : [expect.stringContaining(advice)]);
+    expect((await run(subject)).verdict).toBe(advice === null ? "holds" : "violated");
+    expect(oddOptionsOf(countingCluster(options))).toEqual([]);
+  },
+);

@@ -1,4 +1,4 @@
-/** Options that are valid, and probably check less than their author thinks. */
+/** Options that are valid, and probably don't check what their author thinks. */
 
 import { parseExpressionAt } from "acorn";
 import type { Cluster } from "./cluster/cluster.ts";
@@ -10,7 +10,12 @@ type Functions = { readonly [name: string]: { readonly length: number } | undefi
 export function oddOptionsOf(subject: Cluster | Model): readonly string[] {
   const ofSteps = ignoringAfter("step", subject.options.step);
   if (subject.kind === "model") return ofSteps;
-  return [...ofSteps, ...ignoringAfter("nodeSteps", subject.options.nodeSteps), ...idleCrashes(subject.options)];
+  return [
+    ...ofSteps,
+    ...ignoringAfter("nodeSteps", subject.options.nodeSteps),
+    ...idleCrashes(subject.options),
+    ...endlessRecovery(subject.options),
+  ];
 }
 
 /** Such a function never sees a state in which a run ends. */
@@ -44,4 +49,16 @@ function idleCrashes({ faults = {} }: Cluster["options"]): readonly string[] {
   const { mayCrash, crashStop = 0, crashRecovery = 0 } = faults;
   const isIdle = mayCrash?.length === 0 && (crashStop !== 0 || crashRecovery !== 0);
   return isIdle ? ["faults.mayCrash is empty, so no node crashes. Leave it out to let all of them crash."] : [];
+}
+
+function endlessRecovery({ synchrony, faults, fairness, eventually, leadsTo }: Cluster["options"]): readonly string[] {
+  const { crashRecovery = 0, mayCrash } = faults ?? {};
+  const waits = synchrony?.since === "recovery" && crashRecovery !== 0 && mayCrash?.length !== 0;
+  if (!waits || Object.keys({ ...eventually, ...leadsTo }).length === 0) return [];
+  const needs = [
+    ...((fairness?.restart ?? "none") === "none" ? ['fairness: { restart: "weak" }'] : []),
+    ...(crashRecovery === "unlimited" ? ["a number as faults.crashRecovery"] : []),
+  ];
+  if (needs.length === 0) return [];
+  return [`with since: "recovery", this cluster may never become synchronous. Give it ${needs.join(" and ")}.`];
 }
