@@ -9,6 +9,7 @@ import type { Table } from "../engine/table.ts";
 import type { ClusterActions } from "./actions.ts";
 import type { Clients } from "./clients.ts";
 import type { Forgeries } from "./forgeries.ts";
+import { LastStateSink } from "./last-state-sink.ts";
 import type { Links } from "./links.ts";
 import type { Local } from "./local.ts";
 import type { NodeOptions } from "./options.ts";
@@ -51,6 +52,7 @@ export class SynchronousPhase {
   /** By node and local state, see `Outcomes.rowOf`: its running timers, as one number. */
   readonly #running = new IdMap();
   readonly #timerLists = new Map<string, number>();
+  readonly #result = new LastStateSink();
   #takesTime = false;
 
   constructor(parts: Parts) {
@@ -120,7 +122,7 @@ export class SynchronousPhase {
     this.#takesTime = false;
     this.#deliveries(sink, conditions);
     this.#nodeOptions(sink, conditions, moments);
-    this.timeouts(sink, conditions);
+    this.#nextTimeouts(sink, conditions);
     this.#takesTime = false;
     this.#requests(sink, moments);
     const { clocks, forgeries } = this.#parts;
@@ -200,28 +202,51 @@ export class SynchronousPhase {
   }
 
   /** Emits the timeouts that may come next. */
-  timeouts(sink: Sink, conditions: number): void {
+  #nextTimeouts(sink: Sink, conditions: number): void {
     if (this.#isBusy()) return;
     const { from, outcomes, writer, clocks } = this.#parts;
-    const timeouts = (this.#timeouts[conditions] ??= this.#timeoutsIn(conditions));
     // Timers have a length, so time passes in a run in which they fire again and again.
     this.#takesTime = true;
-    for (const { moment, node, happening, action, detail } of timeouts) {
+    for (const { moment, node, happening, action, detail } of this.#timeoutsIn(conditions)) {
       const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
       writer.emit(sink, node, ~happening, outcome, NONE, clocks.after(moment, outcome), NONE, 0, action, detail);
     }
   }
 
+  /**
+   * Emits the result of each timer that may fire while nothing but the clocks has changed, and leaves the clocks as they are. It has to
+   * follow them, since a timer never fires if another one always sets it again in time.
+   */
+  timeouts(sink: Sink, now: number): void {
+    if (this.#isBusy()) return;
+    const { from, outcomes, writer, clocks } = this.#parts;
+    const running = clocks.count(now);
+    const isIdle = new Map<number, boolean>();
+    const ahead = new Set([now]);
+    for (const conditions of ahead) {
+      for (const { moment, node, happening, action, detail } of this.#timeoutsIn(conditions)) {
+        const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
+        if (!isIdle.has(detail)) {
+          for (const to of [sink, this.#result])
+            writer.emit(to, node, ~happening, outcome, NONE, now, NONE, 0, action, detail);
+          isIdle.set(detail, this.#result.lo === from.lo && this.#result.hi === from.hi);
+        }
+        if (isIdle.size === running) return;
+        if (isIdle.get(detail) === true) ahead.add(clocks.after(moment, outcome));
+      }
+    }
+  }
+
   #timeoutsIn(conditions: number): readonly Timeout[] {
     const { outcomes, actions, clocks } = this.#parts;
-    return clocks.momentsOfTimers(conditions).flatMap((moment) =>
+    return (this.#timeouts[conditions] ??= clocks.momentsOfTimers(conditions).flatMap((moment) =>
       clocks.due(moment).map(({ node: name, timer }): Timeout => {
         const node = outcomes.nodeIndex(name);
         const happening = outcomes.happenings.intern({ type: "timeout", timer });
         const action = actions.named(`timeout ${timer}`);
         return { moment, node, happening, action, detail: actions.detailOf(happening, node) };
       }),
-    );
+    ));
   }
 
   #requests(sink: Sink, moments: readonly number[]): void {

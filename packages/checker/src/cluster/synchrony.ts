@@ -65,12 +65,15 @@ export class Clocks {
 
   /** Whether any timer is running that will fire. */
   hasTimers(conditions: number): boolean {
-    return (this.#hasTimers[conditions] ??= Object.values(this.#timeLeft(conditions) ?? {}).some(
-      (timers) => Object.keys(timers).length > 0,
-    ));
+    return (this.#hasTimers[conditions] ??= this.count(conditions) > 0);
   }
 
-  /** The conditions once it is: no faults are left, unless it always was. */
+  /** The number of running timers that have a length. */
+  count(conditions: number): number {
+    return Object.values(this.#timeLeft(conditions) ?? {}).reduce((sum, timers) => sum + Object.keys(timers).length, 0);
+  }
+
+  /** The conditions once the cluster is synchronous: no faults are left, unless it always was. */
   begin(conditions: number, nodes: readonly (readonly [name: string, local: Local])[]): number {
     const { left } = this.#conditions.table.value(conditions);
     const isStart = this.since === "start";

@@ -331,6 +331,10 @@ export class ClusterSystem implements System, ClusterLayout {
     }
   }
 
+  get isSynchronous(): boolean {
+    return this.#synchronous?.isOn(this.from.words[this.from.at + this.conditionsAt] as number) === true;
+  }
+
   get parts(): readonly Part[] {
     return partsOf(this);
   }

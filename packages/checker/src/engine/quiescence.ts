@@ -5,7 +5,7 @@ import type { Predicate, Sink, System } from "./system.ts";
 /**
  * Finds quiescent states, in which nothing more happens by itself: no possible action changes the state. Faults don't count,
  * since they need not happen. A running timer does count even if its budget is used up: only the model's bound keeps it from
- * firing, not the system.
+ * firing, not the system. That time passes is not a change.
  */
 export class Quiescence implements Sink {
   words: Int32Array = new Int32Array(256);

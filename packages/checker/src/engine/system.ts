@@ -171,8 +171,10 @@ export interface System {
   isBudgeted(action: number): boolean;
   /** Budgets of timers, and the timers that were set: only all states together show that one is misspelt. */
   timers(): TimerUse;
-  /** Emits the result of each running timer in the state at `from`, whatever its budget, and uses none up. */
+  /** Emits the result of each running timer in the state at `from`, whatever its budget, and uses up neither budget nor time. */
   timeouts(sink: Sink): void;
+  /** Whether clocks decide in the state at `from` which timers fire, and not budgets. */
+  readonly isSynchronous?: boolean;
   /** The parts of a state, with all values that were computed for them so far. */
   readonly parts: readonly Part[];
   /** The missing fields that functions have read, if the report needs them. */

@@ -26,23 +26,21 @@ export class TimerSink implements Sink {
     this.#system = system;
   }
 
-  /** Looks at the state at `from`. */
+  /** Looks at the state at `from`. In a synchronous one, no budget holds a timer back. */
   look(): void {
     if (this.#timers.length > 0) this.#timers = [];
-    this.#system.timeouts(this);
+    if (this.#system.isSynchronous !== true) this.#system.timeouts(this);
   }
 
   /** Notes that a transition is possible. Returns false if it is the timeout of a timer that would change nothing. */
   allow(action: number, detail: number): boolean {
-    let first: Timer | null = null;
-    // With synchrony a timeout may have several results, since the other timers may have any time left.
     for (let index = 0; index < this.#timers.length; index++) {
       const timer = this.#timers[index] as Timer;
       if (timer.action !== action || timer.detail !== detail) continue;
       timer.isAllowed = true;
-      first ??= timer;
+      return timer.changes;
     }
-    return first?.changes ?? true;
+    return true;
   }
 
   /** The timers that only their budgets keep from changing the state. */

@@ -415,18 +415,24 @@ export function naiveCluster(
         .map((timer) => owed("timeout", `${id} ${timer}`));
     });
 
+  /** Whether all states that follow without a fault differ only in the time left on timers. */
+  const doesOnlyTimePass = (state: State): boolean => {
+    const ahead = new Map([[encode(state), state]]);
+    for (const then of ahead.values()) {
+      if (changes(state, { ...then, timeLeft: state.timeLeft })) return false;
+      for (const next of inTime(then))
+        if (!/^(crash|stop|forge)/.test(next.action)) ahead.set(encode(next.state), next.state);
+    }
+    return true;
+  };
+
   /**
    * Whether no possible action changes the state. Faults don't count, since they need not happen, and timers count whatever
    * their budgets.
    */
   const isQuiescent = (state: State, transitions: readonly NaiveTransition<State>[]): boolean => {
     const isSame = (next: State): boolean => encode(next) === encode(state);
-    if (state.timeLeft !== null) {
-      const faults = ["crash", "stop", "forge"];
-      return transitions.every(
-        ({ action, state: next }) => faults.includes(action.split(" ")[0] ?? "") || isSame(next),
-      );
-    }
+    if (state.timeLeft !== null) return doesOnlyTimePass(state);
     const aside = ["timeout", "lose", "duplicate", "forge", "crash", "stop", "partition"];
     const timers = ids.every((id) => {
       const now = local(state, id);
