@@ -44,6 +44,8 @@ function applier(
     now: () => now++,
     tidy: (state) => (state.includes(0) ? state.toSpliced(state.indexOf(0), 1) : null),
     isAwaited: () => false,
+    logBytes: Infinity,
+    isStarting: () => false,
     hasToWait: () => false,
     relieve: () => null,
     room: () => null,

@@ -7,6 +7,7 @@
 import { replica, sizeOf } from "@quorate/core";
 import type { MachineSignature, Plain, Replica, StateMachine, TotalOrderOutput } from "@quorate/core";
 import { Queue } from "../queue.ts";
+import { TidyDebt } from "./tidy-debt.ts";
 
 /** The output of core's replica for an output of the protocol. */
 export type ReplicaOutput<M extends MachineSignature> = NonNullable<ReturnType<typeof replica.onOutput<M>>["output"]>;
@@ -25,6 +26,10 @@ export type ApplierOptions<M extends MachineSignature> = {
   readonly tidy: (state: M["state"]) => M["state"] | null;
   /** Whether clients wait for commands, delivered or not. Then this work takes shorter turns, since each command needs several turns. */
   readonly isAwaited: () => boolean;
+  /** The size at which the log is usually cut. That needs a saved state, and so the end of this work: see `TidyDebt`. */
+  readonly logBytes: number;
+  /** Whether the commands are those that a start has found. They owe this work no time, since they don't make the log longer. */
+  readonly isStarting: () => boolean;
   /** Whether a delivered value has to wait, since too much of this work is left. */
   readonly hasToWait: (state: M["state"], delivered: Plain) => boolean;
   /** Called after each command. If it returns a promise, the next one has to wait until that resolves and a new call returns none. */
@@ -44,7 +49,7 @@ export type ApplierOptions<M extends MachineSignature> = {
 
 /** The length of a slice in milliseconds. Heartbeats are some hundred apart. */
 const SLICE_MS = 8;
-/** The part of a slice for work that can wait, so that commands need not wait for it. */
+/** The least part of a slice for work that can wait, so that commands need not wait for it. */
 const TIDY_MS = 2;
 
 export class Applier<M extends MachineSignature> {
@@ -58,6 +63,7 @@ export class Applier<M extends MachineSignature> {
   #turn: NodeJS.Immediate | null = null;
   /** Whether no work is left that can wait. A saved state has none. */
   #isTidy = true;
+  readonly #debt: TidyDebt;
   /** Callers that wait until none is left. */
   #onTidy: ((replica: Replica<M>) => void)[] = [];
   /** Whether this work has to wait: see `relieve`. */
@@ -72,6 +78,7 @@ export class Applier<M extends MachineSignature> {
     // The initial state is not stored here, so that its replaced parts can be removed from memory and disk.
     this.#options = options;
     this.#replica = first;
+    this.#debt = new TidyDebt(options.logBytes);
   }
 
   get replica(): Replica<M> {
@@ -111,15 +118,9 @@ export class Applier<M extends MachineSignature> {
   /** Applies the queued outputs; if that takes long, the rest in later turns. */
   run(): void {
     if (this.#turn !== null || this.#isStopped || (!this.isBehind && this.#isTidy)) return;
-    const { now, onSlice, onFailure } = this.#options;
-    const end = now() + SLICE_MS;
+    const { onSlice, onFailure } = this.#options;
     try {
-      while (this.#canApply() && !this.#isStopped) {
-        const wasPreparing = this.#work !== null;
-        if (this.#isWorkedOut()) this.#applyNext();
-        // The slice ends with a long command, so that there is time to tidy before the next one.
-        if (now() >= end || (wasPreparing && this.#work === null)) break;
-      }
+      this.#applySlice();
       // An unfinished preparation is for the present state, and would have to begin again with another one.
       if (this.#work === null) this.#tidy();
       if (this.#canApply() || (!this.#isTidy && !this.#isHeld && !this.#isWorkHeld)) {
@@ -141,6 +142,21 @@ export class Applier<M extends MachineSignature> {
     this.#tellTidy();
   }
 
+  #applySlice(): void {
+    const { now, isStarting } = this.#options;
+    const begun = now();
+    let ms = 0;
+    while (ms < SLICE_MS && this.#canApply() && !this.#isStopped) {
+      const wasPreparing = this.#work !== null;
+      if (this.#isWorkedOut()) this.#applyNext();
+      ms = now() - begun;
+      // The slice ends with a long command, so that there is time to tidy before the next one.
+      if (wasPreparing && this.#work === null) break;
+    }
+    if (isStarting() || this.#isTidy) this.#debt.clear();
+    else this.#debt.onSlice(ms);
+  }
+
   #canApply(): boolean {
     if (this.#isWorkHeld) return false;
     if (!this.isBehind || this.#work !== null) return this.isBehind;
@@ -148,6 +164,8 @@ export class Applier<M extends MachineSignature> {
     // Neither reads nor a snapshot that replaces the state add changed pages.
     if (next === null) return true;
     if (this.#isFull) return false;
+    // The disk may hold that work up for seconds. Only a full log is worth such a pause.
+    if (this.#debt.owedMs > 0 && (!this.#isHeld || this.#debt.isLogFull)) return false;
     try {
       return !this.#options.hasToWait(this.#replica.state, next);
     } catch {
@@ -158,17 +176,23 @@ export class Applier<M extends MachineSignature> {
 
   #tidy(): void {
     const { now, tidy, isAwaited, relieve } = this.#options;
-    const end = now() + (this.#canApply() || isAwaited() ? TIDY_MS : SLICE_MS);
-    while (!this.#isTidy && !this.#isHeld && !this.#isStopped) {
+    const { owedMs } = this.#debt;
+    const doCommandsWait = isAwaited() || (owedMs > 0 ? this.isBehind : this.#canApply());
+    const msMax = doCommandsWait ? Math.min(SLICE_MS, Math.max(TIDY_MS, owedMs)) : SLICE_MS;
+    const begun = now();
+    let ms = 0;
+    while (ms < msMax && !this.#isTidy && !this.#isHeld && !this.#isStopped) {
       const state = tidy(this.#replica.state);
       if (state === null) this.#isTidy = true;
       else {
         this.#replica = { ...this.#replica, state };
         this.#hold(relieve(state));
       }
-      if (now() >= end) break;
+      ms = now() - begun;
     }
-    if (this.#isTidy) this.#tellTidy();
+    if (!this.#isTidy) return this.#debt.pay(ms);
+    this.#debt.clear();
+    this.#tellTidy();
   }
 
   #hold(until: Promise<void> | null): void {
@@ -242,6 +266,7 @@ export class Applier<M extends MachineSignature> {
     const after = replica.onOutput(this.#options.machine, before, output);
     this.#replica = after.replica;
     this.#isTidy = false;
+    this.#debt.onCommand(bytes);
     if (after.output !== null) this.#options.onOutput(after.output, before);
     this.#waitForRoom();
   }

@@ -165,6 +165,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
         return { ...state, machine: store };
       },
       isAwaited: () => this.#proposals.size > 0,
+      logBytes: options.compaction.bytes,
+      isStarting: () => this.#onReady !== null,
       hasToWait: ({ machine: store }, delivered) => {
         const command = isSwept(store) ? null : otherThanPut(delivered);
         return command !== null && isCrowdedFor(store, command);
@@ -531,10 +533,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   #saveIfDue(): void {
-    // Entries that are about to be removed should not be written.
-    if (!isSwept(this.store)) return;
     const followers = this.followers();
     this.#cutIfDue(followers);
+    // Entries that are about to be removed should not be written.
+    if (!isSwept(this.store)) return;
     this.#saver.saveIfDue(() => this.#checkpoint(), followers, diskSizeOf(this.store));
   }
 

@@ -75,6 +75,8 @@ async function savesUnder({ keys, value, together }: Load): Promise<readonly num
     now: () => (now += 100),
     workOut: () => null,
     tidy: () => null,
+    logBytes: Infinity,
+    isStarting: () => false,
     isAwaited: () => true,
     hasToWait: () => false,
     room: () => saver.room(),
