@@ -17,6 +17,7 @@ import {
   leasesOf,
   membersOf,
   revisionOf,
+  sizeInUseOf,
   sizeOf,
 } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
@@ -257,7 +258,7 @@ export class Member implements Backend {
     return {
       version: this.#options.version,
       dbSize: Math.max(this.#options.diskSize(), sizeOf(store)),
-      dbSizeInUse: sizeOf(store),
+      dbSizeInUse: sizeInUseOf(store),
       leader: this.leader,
       term: view.term,
       index: Math.max(view.commitIndex, appliedThrough),

@@ -1,7 +1,10 @@
 import { expect, test } from "vitest";
-import { storeMachine } from "../store/index.ts";
+import { sweptOf } from "../store/compact.ts";
+import { sizeOf, storeMachine } from "../store/index.ts";
+import type { StoreState } from "../store/index.ts";
 import type { StoreCommand, StoreResult } from "../store/types.ts";
-import { put } from "../store/testing/requests.ts";
+import { del, put } from "../store/testing/requests.ts";
+import { after, run } from "../store/testing/run.ts";
 import { SpaceAlarm } from "./quota.ts";
 import type { SpaceAlarmOptions } from "./quota.ts";
 
@@ -105,4 +108,15 @@ test.each([
   void alarm.refusalOf(write);
   void alarm.refusalOf(write);
   expect(raised).toEqual([reason]);
+});
+
+test("a store that keys without values have filled has room once they are deleted and compacted", () => {
+  const keys = Array.from({ length: 3_000 }, (_, at) => put(`key ${at}`, ""));
+  const compacted = (state: StoreState) => sweptOf(run(state, { type: "compact", revision: state.revision }).state);
+  let store = compacted(after(...keys));
+  const { alarm } = rig(sizeOf(store) / 2, { store: () => store, memoryFullMs: () => 0 });
+  store = run(store, del("\0", "\0")).state;
+  expect(alarm.refusalOf(write)).not.toBeNull();
+  store = compacted(store);
+  expect(alarm.refusalOf(write)).toBeNull();
 });

@@ -3,7 +3,7 @@
 import { memoryShares } from "../memory.ts";
 import type { MemberEvents, Shortage } from "./member-options.ts";
 import { PendingBytes } from "./pending-bytes.ts";
-import { alarmsOf, indexSizeOf, sizeOf } from "../store/index.ts";
+import { alarmsOf, indexSizeOf, sizeInUseOf, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { ClientCommand, MemberId, PutOp, StoreCommand, StoreOp, StoreResult } from "../store/types.ts";
 
@@ -80,7 +80,7 @@ export class SpaceAlarm {
     const { quotaBytes, memoryFullMs, store } = this.#options;
     const fullMs = memoryFullMs();
     // Writes on their way don't count: they may store nothing, and only an operator can clear the alarm.
-    if (sizeOf(store()) + bytesIn(command, ofData) >= quotaBytes) return this.#refuse("quota");
+    if (sizeInUseOf(store()) + bytesIn(command, ofData) >= quotaBytes) return this.#refuse("quota");
     if (this.#isIndexFull()) return this.#refuse("index");
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
     return fullMs === 0 ? null : Promise.resolve({ revision: store().revision, ok: false, error: "noSpace" });

@@ -30,6 +30,7 @@ export {
   lessorTermOf,
   membersOf,
   revisionOf,
+  sizeInUseOf,
   sizeOf,
 } from "./state.ts";
 export { Pace, whole } from "./slices.ts";

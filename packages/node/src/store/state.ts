@@ -1,11 +1,11 @@
 /** The store's state, an immutable value, and functions that read it. */
 
 import { diskBytesOf } from "../pages/page.ts";
-import { byAttachment, byKey, byLease } from "./orders.ts";
+import { byAttachment, byKey, byLease, byRevision } from "./orders.ts";
 import type { Attachment, Change, ChangeKey, Lease, Past, VersionKey } from "./orders.ts";
 import { EMPTY } from "./tree/node.ts";
 import type { Tree } from "./tree/node.ts";
-import { entriesFrom, find } from "./tree/read.ts";
+import { bytesBefore, entriesFrom, find } from "./tree/read.ts";
 import type { AlarmType, Bytes, KeyValue, LeaseId, Member, MemberId, StoreError, StoreResult } from "./types.ts";
 
 export type StoreAlarm = { readonly member: MemberId; readonly alarm: AlarmType };
@@ -96,6 +96,14 @@ export function sizeOf(state: StoreState): number {
   const { current, history, changes, deletions, leases, attachments } = state;
   const deleted = deletions.reduce((sum, { keys }) => sum + keys.bytes, 0);
   return current.bytes + history.bytes + changes.bytes + deleted + leases.bytes + attachments.bytes;
+}
+
+/**
+ * The size that counts for the quota: without the changes of the compacted revision, which stay for watchers. They may be the deletions of
+ * all keys, and only a later revision could remove them.
+ */
+export function sizeInUseOf(state: StoreState): number {
+  return sizeOf(state) - bytesBefore(byRevision, state.changes, { revision: state.swept + 1, sub: 0 });
 }
 
 /** The approximate size on a disk of the pages of a state without unfinished deletions. */

@@ -5,7 +5,7 @@ import type { Backend, LeaseLife, MemberFault, MembershipResult, MemberStatus } 
 import { once } from "../../server/session-machine.ts";
 import type { OnceState } from "../../server/session-machine.ts";
 import { snapshotFile } from "../../server/snapshot-file.ts";
-import { leaseGrantOf, leaseTtlOf, leasesOf, membersOf, sizeOf } from "../../store/index.ts";
+import { leaseGrantOf, leaseTtlOf, leasesOf, membersOf, sizeInUseOf } from "../../store/index.ts";
 import type { LeaseId, Member, MemberId, StoreState } from "../../store/index.ts";
 import type { ClientCommand, StoreCommand, StoreResult } from "../../store/types.ts";
 
@@ -160,7 +160,7 @@ export class TestBackend implements Backend {
     return {
       version: "0.0.0",
       dbSize: 20_480,
-      dbSizeInUse: sizeOf(this.#state.machine),
+      dbSizeInUse: sizeInUseOf(this.#state.machine),
       leader: this.leader,
       term: this.term,
       index: this.#index,
