@@ -35,7 +35,7 @@ export function* eventsSince(
     current = change.revision;
     seen += 1;
     const kv = isWanted(change.key) ? kvOf(state, change) : null;
-    const prevKv = kv === null || !hasPrevKvs ? null : prevKvOf(state, change);
+    const prevKv = kv === null || !hasPrevKvs || kv.createRevision === current ? null : prevKvOf(state, change);
     if (kv !== null) events.push({ type: change.type, kv, prevKv });
     isFull = pace.onRead(bytesOf(kv) + bytesOf(prevKv)) !== null;
   }

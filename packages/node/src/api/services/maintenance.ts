@@ -79,10 +79,11 @@ async function alarm(member: ApiMember, request: AlarmRequest, size: number): Pr
   const type = ALARMS[request.alarm] ?? null;
   await backend.linearize();
   const raised = alarmsOf(backend.store());
-  if (request.action === GET || type === null) {
+  if (request.action === GET) {
     const asked = raised.filter((its) => type === null || its.alarm === type);
     return { header: member.header(), alarms: asked.map(alarmMessage) };
   }
+  if (type === null) return { header: member.header(), alarms: [] };
   const one = { member: hexIdOf(request.memberID), alarm: type };
   const isActivation = request.action === ACTIVATE;
   const { revision } = await member.propose({ type: isActivation ? "alarmRaise" : "alarmClear", ...one }, size);

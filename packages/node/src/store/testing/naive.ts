@@ -193,7 +193,11 @@ export class NaiveStore {
       lease: op.ignoreLease && old !== undefined ? old.lease : op.lease,
     };
     draft.set(op.key, kv);
-    events.push({ type: "put", kv, prevKv: this.#newest().get(op.key) ?? null });
+    events.push({
+      type: "put",
+      kv,
+      prevKv: kv.createRevision === revision ? null : (this.#newest().get(op.key) ?? null),
+    });
     return { type: "put", prevKv: op.prevKv ? (old ?? null) : null };
   }
 

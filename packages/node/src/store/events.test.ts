@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+import { eventsSince } from "./events.ts";
+import { del, put, txn } from "./testing/requests.ts";
+import { after } from "./testing/run.ts";
+
+test("a put that creates its key has no previous value, also if its own transaction has deleted one", () => {
+  const state = after(put("k", "old"), txn([del("k", "\0"), put("k", "new")]));
+  expect([...eventsSince(state, state.revision)].flatMap(({ events }) => events)).toMatchObject([
+    { type: "delete", prevKv: { value: "old" } },
+    { type: "put", prevKv: null },
+  ]);
+});
