@@ -241,3 +241,27 @@ test("the explorer names the steps, since it can't walk them", async () => {
 test("consumes is true or false", () => {
   expect(() => early({ network: { consumes: "yes" as never } })).toThrow(/network.consumes.*true or false/);
 });
+
+test("a protocol is not taken for undecided because ignored messages arrive again", async () => {
+  const tick: Effect<Counter> = { type: "setTimer", timer: "tick" };
+  // Ben takes the first message that arrives while he has 0. Ticks switch between 0 and 1.
+  const protocol: Protocol<Counter> = {
+    name: "door",
+    initial: () => null,
+    start: () => ({ state: { durable: null, volatile: 0 }, effects: [tick, go, { ...go, message: { type: "stay" } }] }),
+    step(_, state, input) {
+      if (input.type === "timeout" && state.volatile < DONE)
+        return { state: { ...state, volatile: 1 - state.volatile }, effects: [tick] };
+      if (input.type !== "receive" || state.volatile !== 0) return { state, effects: [] };
+      return { state: { ...state, volatile: input.message.type.length }, effects: [] };
+    },
+  };
+  const decided = (s: ClusterState<Counter>) => [s.node(ben).state?.volatile ?? 0].filter((n) => n >= DONE);
+  const resultOf = (decisions: typeof decided) =>
+    run(counting({ nodes: { ben: { protocol, config: null } }, valency: { open: { decisions } } }));
+  expect((await resultOf(decided)).failure?.error.message).toMatch(/^open can fail.*consumes: true/);
+  expect(await resultOf((s) => (s.messages.length < 2 ? decided(s) : []))).toMatchObject({
+    verdict: "holds",
+    properties: [{ keepsMessages: true }],
+  });
+});

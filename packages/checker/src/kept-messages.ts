@@ -26,6 +26,7 @@ const AFFECTED: ReadonlySet<PropertyResult["kind"]> = new Set([
   "eventually",
   "leadsTo",
   "alwaysPossible",
+  "valency",
   "deadlock",
 ]);
 
@@ -52,7 +53,7 @@ export async function judgeAgain(
   // A property that reads messages may expect them to stay.
   if (result.readsMessages === true || readsMessages(system)) return { ...marked(result, []), readsMessages: true };
 
-  const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {}, valency: {} };
+  const others = { always: {}, step: {}, nodeSteps: {}, sometimes: {}, refines: {} };
   const network = { ...options.network, consumes: true };
   const consumed = await search(
     { kind: "cluster", options: { ...options, ...others, network }, forged: system.forged },
@@ -79,7 +80,9 @@ function isInDoubt({ kind, verdict }: PropertyResult): boolean {
 /** Whether a property that is judged again has read the messages in this process. */
 export function readsMessages({ quiescent, runs }: System): boolean {
   const ofRuns = runs.flatMap((property) =>
-    property.kind === "valency" ? [] : [property.goal, property.when ?? []].flat(),
+    property.kind === "valency"
+      ? [{ parts: property.decisions.readParts?.() ?? 0 }]
+      : [property.goal, property.when ?? []].flat(),
   );
   return [...quiescent, ...ofRuns].some(({ parts }) => (parts & REMAINDER) !== 0);
 }

@@ -62,7 +62,12 @@ export function predicatesOf<View>(
       (made) => table.bitsOf(made),
       { given, orders },
     );
-    return { values: table.values, process: process ?? null, made: () => tracked.evaluate() };
+    return {
+      values: table.values,
+      process: process ?? null,
+      readParts: () => tracked.parts,
+      made: () => tracked.evaluate(),
+    };
   };
   const entries = <T>(record: { readonly [name: string]: T } | undefined): [string, T][] =>
     Object.entries(record ?? {});

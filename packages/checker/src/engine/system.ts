@@ -83,6 +83,8 @@ export interface Decisions {
   readonly values: readonly Plain[];
   /** The parameter of actions that names the process that takes the step; null if the system knows the nodes. */
   readonly process: string | null;
+  /** The parts of states that `made` has read so far, see `Tracked.parts`. */
+  readParts?(): number;
   /** The bits of the decisions in the state at `to`. */
   made(): number;
 }
@@ -171,7 +173,10 @@ export interface System {
   isBudgeted(action: number): boolean;
   /** Budgets of timers, and the timers that were set: only all states together show that one is misspelt. */
   timers(): TimerUse;
-  /** Emits the result of each running timer in the state at `from`, whatever its budget, and uses up neither budget nor time. */
+  /**
+   * Emits the result of each running timer in the state at `from`, whatever its budget, and uses none up. In a synchronous state these
+   * are the next ones, or none if timers only ever change the clocks.
+   */
   timeouts(sink: Sink): void;
   /** Whether clocks decide in the state at `from` which timers fire, and not budgets. */
   readonly isSynchronous?: boolean;
