@@ -100,7 +100,7 @@ export interface Fairness {
   /**
    * The delivery of each message. By default `"weak"`: if a message stays in flight, it is delivered. With `"strong"`, a message
    * that is sent again and again is delivered, however often it is lost; this is the default for links with fair loss. On arbitrary
-   * links it is `"none"`.
+   * links and without `synchrony` it is `"none"`.
    */
   readonly deliver?: Strength;
   /** Each node's writes to its disk. By default `"weak"`. */
@@ -373,14 +373,15 @@ export function networkOf(options: Cluster["options"]): Network {
 }
 
 /** How fair the delivery of messages is by default. */
-export function deliveryOf({ network }: Cluster["options"]): Strength {
+export function deliveryOf({ network, synchrony }: Cluster["options"]): Strength {
   switch (network?.links ?? "reliable") {
     case "reliable":
       return "weak";
     case "fair-loss":
       return "strong";
     case "arbitrary":
-      return "none";
+      // Once it is synchronous, a message that never arrived would hold up all timers.
+      return synchrony === undefined ? "none" : "weak";
   }
 }
 

@@ -253,3 +253,15 @@ test("a goal that can never be reached is lost from the start, also if a timeout
   );
   expect(properties.find(({ name }) => name === "never")?.trace).toHaveLength(1);
 });
+
+test("with arbitrary links too, messages arrive and timers fire from then on", async () => {
+  const { result } = await endings(
+    { ann: { start: [greet, set("short")] }, ben: {} },
+    {
+      quiescent: {},
+      network: { order: "fifo", links: "arbitrary" },
+      eventually: { fired: (s) => s.node("ann").timers.length === 0 },
+    },
+  );
+  expect(result.verdict).toBe("holds");
+});
