@@ -2,11 +2,12 @@
 
 import type { Protocol, Signature } from "@quorate/core";
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../run.ts";
 import { assertAgreement } from "../testing/agreement.ts";
 import { cluster } from "./cluster.ts";
 import type { ClusterOptions } from "./cluster.ts";
+import { Clocks } from "./synchrony.ts";
 
 const TIMERS = ["tick", "alarm"] as const;
 type Timer = (typeof TIMERS)[number];
@@ -75,4 +76,32 @@ describe.for(["any", "equal"] as const)("with %s phases", (phases) => {
       { numRuns: 15 },
     );
   });
+});
+
+/** Its alarm fires after so many ticks. */
+function lone(ticks: number, protocol: Protocol<Waiting>, options: Options = {}) {
+  const config = { tick: ["tick"], alarm: [] } as const;
+  const synchrony = { timers: { tick: 2, alarm: 2 * ticks + 1 }, since: "start", phases: "equal" } as const;
+  return twoNodes(config, config, { nodes: { ann: { protocol, config } }, synchrony, ...options });
+}
+
+test("the ticks before a long timer are followed once, and not again from each of them", async () => {
+  const followed = vi.spyOn(Clocks.prototype, "afterEvent");
+  onTestFinished(() => followed.mockRestore());
+  expect((await run(lone(100, waiting))).verdict).toBe("holds");
+  expect(followed.mock.calls.length / 100).toBeCloseTo(1, 0);
+});
+
+test("a later timeout that throws is reported with the ticks before it", async () => {
+  const step: Protocol<Waiting>["step"] = (config, state, input) => {
+    if (input.type === "timeout" && input.timer === "alarm") throw new Error("too late");
+    return waiting.step(config, state, input);
+  };
+  const { failure } = await run(lone(3, { ...waiting, step }));
+  expect(failure?.trace.slice(1).map(({ action }) => action?.name)).toEqual(Array(3).fill("timeout tick"));
+});
+
+test("a timer is not idle while it changes a history", async () => {
+  const observers = { events: { initial: 0, observe: (count: number) => Math.min(10, count + 1) } };
+  expect(await run(lone(1, waiting, { observers }))).toMatchObject({ verdict: "holds", quiescent: 1 });
 });

@@ -8,6 +8,7 @@ import { RowMap } from "../engine/row-map.ts";
 import { grown, Table } from "../engine/table.ts";
 import { encode, faultOf, NotPlainError } from "../values/encode.ts";
 import { deepFreeze } from "../values/freeze.ts";
+import { isEqual } from "../values/equal.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { Hasher } from "../values/hash.ts";
 import { unknownNodeText } from "./unknown-node.ts";
@@ -167,6 +168,24 @@ export class Outcomes {
    */
   recall(node: number, local: number, what: number): number {
     return this.#known.get(this.rowOf(node, local), keyOf(what));
+  }
+
+  /**
+   * The event of a happening if it would leave the node and the network as they are, and otherwise null. An error counts as a change.
+   * Keeps nothing, so that the search makes its usual checks when it gets there.
+   */
+  idleEventOf(node: number, local: number, happening: number): NodeEvent<Signature> | null {
+    const context = this.#contexts[node] as NodeContext;
+    const before = (this.locals[node] as Table<Local>).value(local);
+    const what = this.happenings.value(happening);
+    try {
+      const changed = change(context, before, what);
+      if (changed === null || !isEqual(before, changed.local)) return null;
+      const sends = changed.released.some((effect) => effect.type === "send" && !this.#isCut(context.id, effect.to));
+      return sends ? null : frozen(eventOf(context.id, what, before, changed.released));
+    } catch {
+      return null;
+    }
   }
 
   #outcomeOf(node: number, local: number, what: number): number {

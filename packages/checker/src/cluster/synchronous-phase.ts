@@ -9,7 +9,9 @@ import type { Table } from "../engine/table.ts";
 import type { ClusterActions } from "./actions.ts";
 import type { Clients } from "./clients.ts";
 import type { Forgeries } from "./forgeries.ts";
-import { LastStateSink } from "./last-state-sink.ts";
+import type { Histories } from "./histories.ts";
+import { IdleTimers } from "./idle-timers.ts";
+import type { Timeout } from "./idle-timers.ts";
 import type { Links } from "./links.ts";
 import type { Local } from "./local.ts";
 import type { NodeOptions } from "./options.ts";
@@ -24,6 +26,7 @@ interface Parts {
   readonly from: FingerprintedCursor;
   readonly layout: ClusterLayout;
   readonly outcomes: Outcomes;
+  readonly histories: Histories;
   readonly links: Links;
   readonly writer: SuccessorWriter;
   readonly actions: ClusterActions;
@@ -31,15 +34,6 @@ interface Parts {
   readonly clients: Clients;
   readonly clocks: Clocks;
   readonly forgeries: Forgeries;
-}
-
-/** A timer that may fire next, and the conditions at that moment. */
-interface Timeout {
-  readonly moment: number;
-  readonly node: number;
-  readonly happening: number;
-  readonly action: number;
-  readonly detail: number;
 }
 
 export class SynchronousPhase {
@@ -52,11 +46,12 @@ export class SynchronousPhase {
   /** By node and local state, see `Outcomes.rowOf`: its running timers, as one number. */
   readonly #running = new IdMap();
   readonly #timerLists = new Map<string, number>();
-  readonly #result = new LastStateSink();
+  readonly #idleTimers: IdleTimers;
   #takesTime = false;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#idleTimers = new IdleTimers(parts, (conditions) => this.#timeoutsIn(conditions));
   }
 
   /** Whether it has begun in these conditions. */
@@ -201,7 +196,11 @@ export class SynchronousPhase {
     return false;
   }
 
-  /** Emits the timeouts that may come next. */
+  /** Emits the timeouts that may come next, unless they and all later ones change only the clocks. */
+  timeouts(sink: Sink, conditions: number): void {
+    if (!this.#idleTimers.areIdle(conditions)) this.#nextTimeouts(sink, conditions);
+  }
+
   #nextTimeouts(sink: Sink, conditions: number): void {
     if (this.#isBusy()) return;
     const { from, outcomes, writer, clocks } = this.#parts;
@@ -210,30 +209,6 @@ export class SynchronousPhase {
     for (const { moment, node, happening, action, detail } of this.#timeoutsIn(conditions)) {
       const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
       writer.emit(sink, node, ~happening, outcome, NONE, clocks.after(moment, outcome), NONE, 0, action, detail);
-    }
-  }
-
-  /**
-   * Emits the result of each timer that may fire while nothing but the clocks has changed, and leaves the clocks as they are. It has to
-   * follow them, since a timer never fires if another one always sets it again in time.
-   */
-  timeouts(sink: Sink, now: number): void {
-    if (this.#isBusy()) return;
-    const { from, outcomes, writer, clocks } = this.#parts;
-    const running = clocks.count(now);
-    const isIdle = new Map<number, boolean>();
-    const ahead = new Set([now]);
-    for (const conditions of ahead) {
-      for (const { moment, node, happening, action, detail } of this.#timeoutsIn(conditions)) {
-        const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
-        if (!isIdle.has(detail)) {
-          for (const to of [sink, this.#result])
-            writer.emit(to, node, ~happening, outcome, NONE, now, NONE, 0, action, detail);
-          isIdle.set(detail, this.#result.lo === from.lo && this.#result.hi === from.hi);
-        }
-        if (isIdle.size === running) return;
-        if (isIdle.get(detail) === true) ahead.add(clocks.after(moment, outcome));
-      }
     }
   }
 

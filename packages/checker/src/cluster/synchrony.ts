@@ -65,15 +65,12 @@ export class Clocks {
 
   /** Whether any timer is running that will fire. */
   hasTimers(conditions: number): boolean {
-    return (this.#hasTimers[conditions] ??= this.count(conditions) > 0);
+    return (this.#hasTimers[conditions] ??= Object.values(this.#timeLeft(conditions) ?? {}).some(
+      (timers) => Object.keys(timers).length > 0,
+    ));
   }
 
-  /** The number of running timers that have a length. */
-  count(conditions: number): number {
-    return Object.values(this.#timeLeft(conditions) ?? {}).reduce((sum, timers) => sum + Object.keys(timers).length, 0);
-  }
-
-  /** The conditions once the cluster is synchronous: no faults are left, unless it always was. */
+  /** The conditions once it is: no faults are left, unless it always was. */
   begin(conditions: number, nodes: readonly (readonly [name: string, local: Local])[]): number {
     const { left } = this.#conditions.table.value(conditions);
     const isStart = this.since === "start";
@@ -93,7 +90,15 @@ export class Clocks {
 
   /** The conditions after an outcome, which may set, clear or use up timers of its node. */
   after(conditions: number, outcome: number): number {
-    const change = this.#changeOf(outcome);
+    return this.#afterChange(conditions, this.#changeOf(outcome));
+  }
+
+  /** The same for an event that has no outcome yet. */
+  afterEvent(conditions: number, event: NodeEvent<Signature>): number {
+    return this.#afterChange(conditions, this.#changes.intern(timerChangeOf(event)));
+  }
+
+  #afterChange(conditions: number, change: number): number {
     const known = this.#after.get(conditions, change);
     if (known !== ABSENT) return known;
     const next = this.#changed(conditions, this.#changes.value(change));

@@ -195,7 +195,7 @@ export class ClusterSystem implements System, ClusterLayout {
     const clocks = new Clocks(options.synchrony, this.conditions, outcomes);
     const [writer, actions, clients, forgeries] = [this.#writer, this.#actions, this.#clients, this.#forgeries];
     const parts = { from, layout: this, outcomes, links, writer, actions, clients, clocks, forgeries };
-    return new SynchronousPhase({ ...parts, options: this.#options });
+    return new SynchronousPhase({ ...parts, histories: this.histories, options: this.#options });
   }
 
   get isSuspect(): boolean {
