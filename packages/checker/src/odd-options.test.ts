@@ -53,3 +53,14 @@ test.for([
     expect(oddOptionsOf(countingCluster(options))).toEqual([]);
   },
 );
+
+test.for(["crashRecovery", "partitions"])("%s is odd if it hides a deadlock", async (fault) => {
+  const resultWith = (budget: 1 | "unlimited") =>
+    run(countingCluster({ deadlock: "forbidden", faults: { [fault]: budget } }));
+  expect(await resultWith("unlimited")).toMatchObject({
+    verdict: "holds",
+    oddOptions: [expect.stringContaining("hides deadlocks")],
+  });
+  const { verdict, oddOptions } = await resultWith(1);
+  expect([verdict, oddOptions]).toEqual(["violated", undefined]);
+});

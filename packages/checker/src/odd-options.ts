@@ -15,6 +15,7 @@ export function oddOptionsOf(subject: Cluster | Model): readonly string[] {
     ...ignoringAfter("nodeSteps", subject.options.nodeSteps),
     ...idleCrashes(subject.options),
     ...endlessRecovery(subject.options),
+    ...hiddenDeadlocks(subject.options),
   ];
 }
 
@@ -61,4 +62,15 @@ function endlessRecovery({ synchrony, faults, fairness, eventually, leadsTo }: C
   ];
   if (needs.length === 0) return [];
   return [`with since: "recovery", this cluster may never become synchronous. Give it ${needs.join(" and ")}.`];
+}
+
+function hiddenDeadlocks({ deadlock, quiescent = {}, faults = {}, synchrony }: Cluster["options"]): readonly string[] {
+  const doFaultsEnd = synchrony !== undefined && synchrony.since !== "start";
+  if (deadlock !== "forbidden" || Object.keys(quiescent).length > 0 || doFaultsEnd) return [];
+  return (["crashRecovery", "partitions"] as const)
+    .filter((fault) => faults[fault] === "unlimited")
+    .map(
+      (fault) =>
+        `faults.${fault} is unlimited and hides deadlocks, since a fault counts as an action. Give it a number.`,
+    );
 }
