@@ -1,5 +1,6 @@
 /** Quiescent states of a synchronous cluster in which timers go on firing. */
 
+import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
@@ -104,4 +105,13 @@ test("a later timeout that throws is reported with the ticks before it", async (
 test("a timer is not idle while it changes a history", async () => {
   const observers = { events: { initial: 0, observe: (count: number) => Math.min(10, count + 1) } };
   expect(await run(lone(1, waiting, { observers }))).toMatchObject({ verdict: "holds", quiescent: 1 });
+});
+
+test("nor is one that sends a message", async () => {
+  const beat = { type: "send", to: nodeId("ann"), message: { type: "beat" }, after: "now" } as const;
+  const step: Protocol<Waiting>["step"] = (_, state, { type }) => ({
+    state,
+    effects: type === "timeout" ? [set("tick"), beat] : [],
+  });
+  expect((await run(lone(1, { ...waiting, step }))).properties).toMatchObject([{ verdict: "unreached" }]);
 });
