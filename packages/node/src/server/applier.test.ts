@@ -44,6 +44,7 @@ function applier(
     now: () => now++,
     tidy: (state) => (state.includes(0) ? state.toSpliced(state.indexOf(0), 1) : null),
     isAwaited: () => false,
+    pilesUp: () => false,
     logBytes: Infinity,
     isStarting: () => false,
     hasToWait: () => false,

@@ -26,6 +26,8 @@ export type ApplierOptions<M extends MachineSignature> = {
   readonly tidy: (state: M["state"]) => M["state"] | null;
   /** Whether clients wait for commands, delivered or not. Then this work takes shorter turns, since each command needs several turns. */
   readonly isAwaited: () => boolean;
+  /** Whether a command has left more of this work before the earlier was done. */
+  readonly pilesUp: (before: M["state"], after: M["state"]) => boolean;
   /** The size at which the log is usually cut. That needs a saved state, and so the end of this work: see `TidyDebt`. */
   readonly logBytes: number;
   /** Whether the commands are those that a start has found. They owe this work no time, since they don't make the log longer. */
@@ -164,8 +166,8 @@ export class Applier<M extends MachineSignature> {
     // Neither reads nor a snapshot that replaces the state add changed pages.
     if (next === null) return true;
     if (this.#isFull) return false;
-    // The disk may hold that work up for seconds. Only a full log is worth such a pause.
-    if (this.#debt.owedMs > 0 && (!this.#isHeld || this.#debt.isLogFull)) return false;
+    // The disk may hold that work up for seconds, which is too long a pause.
+    if (this.#debt.owedMs > 0 && !this.#isHeld) return false;
     try {
       return !this.#options.hasToWait(this.#replica.state, next);
     } catch {
@@ -266,7 +268,7 @@ export class Applier<M extends MachineSignature> {
     const after = replica.onOutput(this.#options.machine, before, output);
     this.#replica = after.replica;
     this.#isTidy = false;
-    this.#debt.onCommand(bytes);
+    this.#debt.onCommand(bytes, this.#options.pilesUp(before.state, after.replica.state));
     if (after.output !== null) this.#options.onOutput(after.output, before);
     this.#waitForRoom();
   }

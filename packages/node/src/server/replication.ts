@@ -28,6 +28,7 @@ import {
   isSwept,
   membersOf,
   pagesOf,
+  pilesUp,
   sentChunk,
   Sweeper,
 } from "../store/index.ts";
@@ -165,6 +166,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
         return { ...state, machine: store };
       },
       isAwaited: () => this.#proposals.size > 0,
+      pilesUp: (before, after) => pilesUp(before.machine, after.machine),
       logBytes: options.compaction.bytes,
       isStarting: () => this.#onReady !== null,
       hasToWait: ({ machine: store }, delivered) => {

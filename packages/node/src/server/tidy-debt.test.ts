@@ -3,6 +3,11 @@
 import { setImmediate as turn } from "node:timers/promises";
 import type { MachineSignature } from "@quorate/core";
 import { expect, onTestFinished, test } from "vitest";
+import { pilesUp } from "../store/index.ts";
+import type { StoreState } from "../store/index.ts";
+import { del, put } from "../store/testing/requests.ts";
+import { after, run } from "../store/testing/run.ts";
+import type { StoreCommand } from "../store/types.ts";
 import { Applier } from "./applier.ts";
 import type { ApplierOptions } from "./applier.ts";
 
@@ -18,8 +23,8 @@ interface Untidy extends MachineSignature {
 const COMMANDS = 20_000;
 const COMMAND = "v".repeat(1_000);
 
-/** An applier with many commands, which take `commandMs` and leave `leftMs` of work each. Nothing else moves its clock. */
-function busy({ firstMs = 0, commandMs = 1, leftMs = 0 }, options: Partial<ApplierOptions<Untidy>> = {}) {
+/** An applier with many commands, which take a millisecond and leave `leftMs` of work each. Nothing else moves its clock. */
+function busy({ firstMs = 0, leftMs = 0 }, options: Partial<ApplierOptions<Untidy>> = {}) {
   const seen = { now: 0, commandAt: 0, longestPause: 0, sliceAt: 0, longestSlice: 0 };
   const subject = new Applier<Untidy>({
     machine: {
@@ -28,7 +33,7 @@ function busy({ firstMs = 0, commandMs = 1, leftMs = 0 }, options: Partial<Appli
       isQuery: (value) => value === null,
       apply(state) {
         seen.longestPause = Math.max(seen.longestPause, seen.now - seen.commandAt);
-        seen.commandAt = seen.now += commandMs;
+        seen.commandAt = seen.now += 1;
         return { state: state + leftMs, result: null };
       },
       read: () => null,
@@ -42,6 +47,7 @@ function busy({ firstMs = 0, commandMs = 1, leftMs = 0 }, options: Partial<Appli
       seen.now += 1;
       return state - 1;
     },
+    pilesUp: (earlier, later) => earlier > 0 && later > earlier,
     logBytes: Infinity,
     isStarting: () => false,
     isAwaited: () => true,
@@ -71,29 +77,31 @@ test("commands that leave three times their own work let it end, and the next on
   expect((await subject.tidied()).applied).toBe(2 * applied);
 });
 
-test("very long work makes neither turns nor the pauses of commands long", async () => {
-  const { subject, seen } = busy({ firstMs: 100_000 });
-  expect((await subject.tidied()).applied).toBeLessThan(COMMANDS);
-  expect(seen.longestSlice).toBeLessThanOrEqual(16);
-  expect(seen.longestPause).toBeLessThan(100);
-});
-
-test("commands that take no time fill the log only twice during half a minute of work", async () => {
-  const { subject } = busy({ firstMs: 30_000, commandMs: 0 }, { logBytes: 100 * COMMAND.length });
-  expect((await subject.tidied()).applied / 100).toBeCloseTo(2, 1);
-});
-
-test("while the disk holds the work up, commands go on until the log is full", async () => {
-  const { subject } = busy(
-    { firstMs: 10 },
-    { logBytes: 1_000 * COMMAND.length, relieve: () => new Promise(() => undefined) },
-  );
-  for (let turns = 0; turns < 1_000; turns++) await turn();
-  expect(subject.replica.applied / 1_000).toBeCloseTo(1, 1);
-});
-
-test("the commands of a start keep most of the time", async () => {
-  const { subject, seen } = busy({ leftMs: 3 }, { logBytes: 100 * COMMAND.length, isStarting: () => true });
+test("work that never ends makes neither turns nor the pauses of commands long", async () => {
+  const { subject, seen } = busy({ leftMs: 100 }, { logBytes: COMMAND.length });
   while (subject.isBehind) await turn();
-  expect(seen.now).toBeLessThan(COMMANDS * 1.3);
+  expect(seen).toMatchObject({ longestSlice: 16, longestPause: 32 });
+});
+
+const endless = { firstMs: 1_000_000 };
+
+test.for([
+  ["beside one long piece of work", endless, {}, 1.25],
+  ["once they have filled the log", endless, { logBytes: COMMAND.length }, 4.6],
+  ["at a start", { leftMs: 3 }, { isStarting: () => true }, 1.25],
+  ["while the disk holds the work up", { leftMs: 3 }, { relieve: () => new Promise<void>(() => undefined) }, 1],
+] as const)("how many times as long commands take %s", async ([, work, options, times]) => {
+  const { subject, seen } = busy(work, options);
+  while (subject.isBehind) await turn();
+  expect(seen.now / COMMANDS).toBeCloseTo(times, 0);
+});
+
+test("a second compaction or large deletion piles work up; the first one does not, nor does a put", () => {
+  const full = after(...Array.from({ length: 2_000 }, (_, at) => put(`${at % 2}/${at}`, "v")));
+  const pilesUpAt = (state: StoreState, command: StoreCommand) => pilesUp(state, run(state, command).state);
+  for (const first of [{ type: "compact", revision: 5 } as const, del("0", "1")]) {
+    expect(pilesUpAt(full, first)).toBe(false);
+    const seconds = [{ type: "compact", revision: 6 } as const, del("1", "2"), put("1/1", "w")];
+    expect(seconds.map((second) => pilesUpAt(run(full, first).state, second))).toEqual([true, true, false]);
+  }
 });

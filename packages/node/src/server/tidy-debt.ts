@@ -1,22 +1,20 @@
 /**
- * The time that commands owe to the work that can wait. Until that work is done, the state is not saved and the log grows. With a fixed
- * share of the time it may never be done, since commands leave more of it. So its share rises for as long as they go on.
+ * The time that commands owe to the work that can wait. Until that work is done, the state is not saved and the log grows. With a small
+ * share of the time it may never be done, since commands leave more of it. So once it is late, its share rises while commands go on.
  */
 
 /** Once commands have had this time, the work gets as much as they do. After twice this time it gets twice as much, and so on. */
 const EVEN_AFTER_MS = 1_000;
 
-/** Commands owe at most this for their time, so that a long one does not cause a long pause. */
-const OWED_MS_MAX = 64;
-
-/** Large values fill the log in nearly no time. Once they have, filling it again costs this time, and more each further time. */
-const MS_PER_LOG = 20_000;
+/** The most for one slice of commands. Reads and renewals of leases wait behind them. */
+const OWED_MS_MAX = 32;
 
 export class TidyDebt {
   readonly #logBytes: number;
-  /** The time and size of the commands since no work was left. */
-  #ms = 0;
+  /** The size of the commands since no work was left. */
   #bytes = 0;
+  /** Their time since the work is late; null if it is not. */
+  #lateMs: number | null = null;
   #owedMs = 0;
 
   /** @param logBytes the size at which the log is usually cut */
@@ -29,20 +27,17 @@ export class TidyDebt {
     return this.#owedMs;
   }
 
-  get isLogFull(): boolean {
-    return this.#bytes > this.#logBytes;
-  }
-
-  onCommand(bytes: number): void {
+  /** The work is late once a command piles more of it up, or the log is full. */
+  onCommand(bytes: number, pilesUp: boolean): void {
     this.#bytes += bytes;
-    if (this.isLogFull) this.#owedMs += MS_PER_LOG * (bytes / this.#logBytes) * (this.#bytes / this.#logBytes);
+    if (pilesUp || this.#bytes > this.#logBytes) this.#lateMs ??= 0;
   }
 
   /** Commands have had this time. */
   onSlice(ms: number): void {
-    this.#ms += ms;
-    const owedMs = this.#owedMs + ms * (this.#ms / EVEN_AFTER_MS);
-    this.#owedMs = Math.max(this.#owedMs, Math.min(OWED_MS_MAX, owedMs));
+    if (this.#lateMs === null) return;
+    this.#lateMs += ms;
+    this.#owedMs = Math.min(OWED_MS_MAX, this.#owedMs + ms * (this.#lateMs / EVEN_AFTER_MS));
   }
 
   /** The work has had this time. */
@@ -51,8 +46,8 @@ export class TidyDebt {
   }
 
   clear(): void {
-    this.#ms = 0;
     this.#bytes = 0;
+    this.#lateMs = null;
     this.#owedMs = 0;
   }
 }

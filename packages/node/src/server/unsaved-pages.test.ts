@@ -75,6 +75,7 @@ async function savesUnder({ keys, value, together }: Load): Promise<readonly num
     now: () => (now += 100),
     workOut: () => null,
     tidy: () => null,
+    pilesUp: () => false,
     logBytes: Infinity,
     isStarting: () => false,
     isAwaited: () => true,

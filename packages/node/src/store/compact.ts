@@ -49,6 +49,11 @@ export function isSwept({ swept, compacted, deletions }: StoreState): boolean {
   return swept === compacted && deletions.length === 0;
 }
 
+/** Whether a command has left more to do while there still was something. */
+export function pilesUp(before: StoreState, after: StoreState): boolean {
+  return !isSwept(before) && (after.compacted > before.compacted || after.deletions.length > before.deletions.length);
+}
+
 /** The state after all steps. */
 export function sweptOf(state: StoreState): StoreState {
   const sweeper = new Sweeper();
