@@ -1,7 +1,7 @@
 /** Hidden versions are removed in steps, between which commands are applied. */
 
 import fc from "fast-check";
-import { expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { isSwept, Sweeper, sweptOf } from "./compact.ts";
 import { eventsSince, hashKv, range, storeMachine } from "./index.ts";
 import type { StoreState } from "./index.ts";
@@ -11,6 +11,7 @@ import { commands } from "./testing/arbitraries.ts";
 import { withEntries } from "./testing/entries.ts";
 import { after, run } from "./testing/run.ts";
 import { get, put } from "./testing/requests.ts";
+import { entriesFrom } from "./tree/read.ts";
 
 /** Everything that clients and other members can learn about a store. */
 function visible(state: StoreState) {
@@ -74,4 +75,41 @@ test("no step sorts many versions", () => {
   expect(state.history.count).toBe(0);
   expect(most).toBeGreaterThan(0);
   expect(most).toBeLessThan(KEYS);
+});
+
+describe("a large compaction", () => {
+  /** Each key is long, so that few versions are sorted together. */
+  const putOf = (number: number) => put(`${10_000 + number}`.padEnd(1_000), "v");
+  const written = (from: StoreState, count: number, keyOf: (at: number) => number) =>
+    Array.from({ length: count }, (_, at) => putOf(keyOf(at))).reduce((state, one) => run(state, one).state, from);
+  const pastsOf = ({ history }: StoreState) =>
+    [...entriesFrom(byVersion, history, { key: "", modRevision: 0 })].map(
+      ({ kv, until }) => [kv.modRevision, until] as const,
+    );
+
+  /** Sweeps with a put after each step, and expects that exactly the hidden versions are gone. Returns the number of steps. */
+  function stepsAfter(before: StoreState, revision: number): number {
+    const sweeper = new Sweeper();
+    let [state, whole, steps] = [run(before, { type: "compact", revision }).state, before, 0];
+    for (let next = sweeper.step(state); next !== null; next = sweeper.step(state)) {
+      const command = putOf((steps++ * 37) % 100);
+      [state, whole] = [run(next, command).state, run(whole, command).state];
+    }
+    expect(pastsOf(state)).toEqual(pastsOf(whole).filter(([, until]) => until > revision));
+    return steps;
+  }
+
+  test.for([
+    ["all over the store", (at: number) => at % 1_000],
+    ["to one key", () => 0],
+  ] as const)("of writes %s searches the history once", ([, keyOf]) => {
+    // By their changes, they would take 360 steps.
+    expect(stepsAfter(written(storeMachine.initial, 20_000, keyOf), 19_000)).toBeLessThan(150);
+  });
+
+  test("of neighbours does not read the rest of the history", () => {
+    const neighbours = written(storeMachine.initial, 5_000, () => 0);
+    const more = written(neighbours, 30_000, () => 1);
+    expect(stepsAfter(more, 5_000)).toBeLessThan(120);
+  });
 });

@@ -6,11 +6,11 @@
 import { withStep } from "./deletions.ts";
 import { FirstOf } from "./first-of.ts";
 import { byRevision, byVersion } from "./orders.ts";
-import type { VersionKey } from "./orders.ts";
-import { SLICE_KEYS } from "./slices.ts";
+import type { ChangeKey, VersionKey } from "./orders.ts";
+import { Pace, SLICE_KEYS } from "./slices.ts";
 import { done, failed } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
-import { entriesFrom } from "./tree/read.ts";
+import { bytesOfLeaves, entriesFrom, rank } from "./tree/read.ts";
 import { removeAll } from "./tree/remove-all.ts";
 import { dropBefore } from "./tree/write.ts";
 
@@ -63,15 +63,27 @@ export function sweptOf(state: StoreState): StoreState {
 }
 
 /** Yields the changed state, and receives the present one. */
-type Sweep = Generator<StoreState, void, StoreState>;
+type Sweep<T = void> = Generator<StoreState, T, StoreState>;
 
-/** The changes that ended the hidden versions lead to all of them, so there is no need to search the rest of the store. */
 function* sweep(first: StoreState): Sweep {
+  const { compacted } = first;
+  const state = yield* removeByChanges(first);
+  const changes = dropBefore(byRevision, state.changes, { revision: compacted, sub: 0 });
+  yield { ...state, changes, swept: compacted };
+}
+
+/**
+ * The changes that ended the hidden versions lead to all of them, so there is no need to search the rest of the store. But after writes
+ * all over it, they lead to the same pages again and again. Then one search takes less time.
+ */
+function* removeByChanges(first: StoreState): Sweep<StoreState> {
   const { swept, compacted, changes } = first;
+  const after = (revision: number): ChangeKey => ({ revision: revision + 1, sub: 0 });
+  const count = rank(byRevision, changes, after(compacted)) - rank(byRevision, changes, after(swept));
   let state = first;
   const versions = new FirstOf(byVersion.compare);
-  let [seen, keyBytes] = [0, 0];
-  for (const change of entriesFrom(byRevision, changes, { revision: swept + 1, sub: 0 })) {
+  let [seen, keyBytes, pageBytes] = [0, 0, 0];
+  for (const change of entriesFrom(byRevision, changes, after(swept))) {
     if (change.revision > compacted) break;
     seen += 1;
     if (seen % SLICE_KEYS === 0) state = yield state;
@@ -79,12 +91,39 @@ function* sweep(first: StoreState): Sweep {
     versions.add({ key: change.key, modRevision: change.replaced });
     keyBytes += change.key.length;
     if (versions.count < TOGETHER && keyBytes < TOGETHER_BYTES) continue;
-    state = yield* without(state, versions);
-    keyBytes = 0;
+    const removed = yield* without(state, versions);
+    [state, keyBytes, pageBytes] = [removed.state, 0, pageBytes + removed.pageBytes];
+    const expectedBytes = (pageBytes / seen) * (count - seen);
+    if (expectedBytes > state.history.bytes) return yield* removeBySearch(state, compacted);
   }
-  state = yield* without(state, versions);
-  const left = dropBefore(byRevision, state.changes, { revision: compacted, sub: 0 });
-  yield { ...state, changes: left, swept: compacted };
+  return (yield* without(state, versions)).state;
+}
+
+/** Reads the whole history once. Versions that commands add in that time end after `compacted`. */
+function* removeBySearch(first: StoreState, compacted: number): Sweep<StoreState> {
+  let state = first;
+  for (let from: VersionKey | null = { key: "", modRevision: 0 }; from !== null;) {
+    const { hidden, next } = hiddenFrom(state, from, compacted);
+    state = yield { ...state, history: removeAll(byVersion, state.history, hidden) };
+    from = next;
+  }
+  return state;
+}
+
+/** The hidden ones among the versions of one step, and where the next step begins. */
+function hiddenFrom(
+  { history }: StoreState,
+  from: VersionKey,
+  compacted: number,
+): { readonly hidden: readonly VersionKey[]; readonly next: VersionKey | null } {
+  const hidden: VersionKey[] = [];
+  const pace = new Pace();
+  for (const past of entriesFrom(byVersion, history, from)) {
+    const { key, modRevision } = past.kv;
+    if (past.until <= compacted) hidden.push({ key, modRevision });
+    if (pace.onRead(byVersion.bytesOf(past)) !== null) return { hidden, next: { key, modRevision: modRevision + 1 } };
+  }
+  return { hidden, next: null };
 }
 
 /** The number of versions to sort before removing them one after the other, since neighbours are in the same place. */
@@ -92,14 +131,21 @@ const TOGETHER = 20_000;
 /** The same for the length of their keys, which stay in memory until then. */
 const TOGETHER_BYTES = 2 * 1024 * 1024;
 
-/** Takes all versions out of `versions`, and removes them. Sorting them in one step would hold up clients. */
-function* without(first: StoreState, versions: FirstOf<VersionKey>): Generator<StoreState, StoreState, StoreState> {
-  let state = first;
+/**
+ * Takes all versions out of `versions`, and removes them. Sorting them in one step would hold up clients. `pageBytes` is the size of the
+ * pages that each step has changed.
+ */
+function* without(
+  first: StoreState,
+  versions: FirstOf<VersionKey>,
+): Sweep<{ readonly state: StoreState; readonly pageBytes: number }> {
+  let [state, pageBytes] = [first, 0];
   while (versions.count > 0) {
-    const history = removeAll(byVersion, state.history, versions.takeLast(REMOVED_AT_ONCE));
-    state = yield { ...state, history };
+    const some = versions.takeLast(REMOVED_AT_ONCE);
+    pageBytes += bytesOfLeaves(byVersion, state.history, some);
+    state = yield { ...state, history: removeAll(byVersion, state.history, some) };
   }
-  return state;
+  return { state, pageBytes };
 }
 
 /** Each version may be on a separate page, which has to be read first. */

@@ -57,9 +57,19 @@ export function bytesBefore<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K):
 
 /** The size of the leaf that has this key, or would have it. It is not read. */
 export function bytesOfLeaf<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): number {
+  return leafFor(order, tree, key).bytes;
+}
+
+/** The same for several keys. Each leaf counts once. */
+export function bytesOfLeaves<T, K>(order: Order<T, K>, tree: Tree<T, K>, keys: readonly K[]): number {
+  const leaves = new Set(keys.map((key) => leafFor(order, tree, key)));
+  return [...leaves].reduce((sum, { bytes }) => sum + bytes, 0);
+}
+
+function leafFor<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): Leaf<T, K> {
   let node = tree;
   while ("children" in node) node = itemAt(node.children, partOf(order, node.firsts, key));
-  return node.bytes;
+  return node;
 }
 
 /** The size of the leaves that have `count` entries from the one with this rank on. They are not read. */
