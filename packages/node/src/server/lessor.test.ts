@@ -243,7 +243,7 @@ test("a renewal during the lease's expiry gets no positive answer", async () => 
   expect(await calls.answer({ type: "renewLease", id: "7" })).toEqual({ type: "life", life: null });
 });
 
-test("a lease does not end while its renewal waits for a long command, and does once that has failed", async () => {
+test("a lease does not end while its renewal waits for a long command, and has its full time once that has failed", async () => {
   const rig = new Rig();
   rig.elect(1);
   rig.grant("7", 1);
@@ -254,6 +254,7 @@ test("a lease does not end while its renewal waits for a long command, and does 
   const question = { type: "renewLease", id: "7" } as const;
   expect(await callsOf(rig, slow(Promise.resolve())).answer(question)).toMatchObject({ life: { ttl: 1 } });
   await expect(callsOf(rig, slow(Promise.reject(new Error("late")))).answer(question)).rejects.toThrow("late");
+  rig.clock.advance(999);
   expect(rig.proposed()).toEqual([]);
   rig.clock.advance(500);
   expect(rig.proposed()).toEqual([expiry("7", 1)]);

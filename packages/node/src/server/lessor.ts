@@ -92,11 +92,17 @@ export class Lessor {
     return this.#ends?.ending.has(id) ?? false;
   }
 
-  /** Keeps a lease from expiring during `work`: a renewal that came in time may have to wait for a long command. */
+  /**
+   * Keeps a lease from expiring during `work`: a renewal that came in time may have to wait for a long command. If that fails, the
+   * lease gets its full time, so that its client can try again.
+   */
   async holding(id: LeaseId, work: () => Promise<void>): Promise<void> {
     this.#held.set(id, (this.#held.get(id) ?? 0) + 1);
     try {
       await work();
+    } catch (error) {
+      this.renew(id);
+      throw error;
     } finally {
       const left = (this.#held.get(id) ?? 0) - 1;
       if (left > 0) this.#held.set(id, left);
