@@ -6,6 +6,7 @@ import { load } from "./load.ts";
 import type { Load } from "./load.ts";
 import { progressOf, say } from "./progress.ts";
 import { eventsIn, get, put, putAll, watch } from "./requests.ts";
+import type { Call } from "./requests.ts";
 import type { Servers, Shape } from "./servers.ts";
 
 /** One line of the table. `better` tells whether more or less is better. */
@@ -18,12 +19,15 @@ export type Figure = {
   measure(servers: Servers): Promise<{ readonly value: number; readonly detail: string }>;
 };
 
+/**
+ * The seconds of a figure's load that are measured, and of the same load before. V8 compiles a function for speed only after thousands
+ * of calls, and much of a member's code runs once for a whole batch of requests.
+ */
+export type Seconds = { readonly measured: number; readonly warm: number };
+
 const VALUE = Buffer.alloc(256, "v");
 const KEYS = 10_000;
-/**
- * Seconds of load before the measurement, and the minimum number of clients for it. Both servers need a while to reach their
- * best speed, and with one client alone a server would compile its code only after minutes.
- */
+/** Seconds of puts before each measurement of load, and the minimum number of clients for them. */
 const WARM_S = 5;
 const WARM_CLIENTS = 100;
 
@@ -31,10 +35,14 @@ function keyOf(number: number): string {
   return `key/${String(number % KEYS).padStart(8, "0")}`;
 }
 
+function putOf(number: number): Call {
+  return put(keyOf(number), VALUE);
+}
+
 const THREE: Shape = { size: 3, sync: true };
 
 /** Puts without agreement and without a disk: the cost of the API, the shell and the store. */
-export function putsAlone(clients: number, seconds: number): Figure {
+export function putsAlone(clients: number, seconds: Seconds): Figure {
   return {
     ...putsAt(clients, seconds),
     name: `puts, ${clients} clients, one member, no fsync`,
@@ -42,62 +50,49 @@ export function putsAlone(clients: number, seconds: number): Figure {
   };
 }
 
-/** Both kinds of servers need a while to reach their best speed. */
+/** Both kinds of servers are slow at their first writes. */
 export async function warmedUp(endpoints: readonly string[], clients: number = WARM_CLIENTS): Promise<void> {
   await putsOf(endpoints, Math.max(clients, WARM_CLIENTS), WARM_S);
 }
 
 export function putsOf(endpoints: readonly string[], clients: number, seconds: number): Promise<Load> {
-  return load(endpoints, clients, seconds, (number) => put(keyOf(number), VALUE));
+  return load(endpoints, clients, seconds, putOf);
 }
 
-export function putsAt(clients: number, seconds: number): Figure {
+export function putsAt(clients: number, seconds: Seconds): Figure {
+  return rateOf(`puts, ${clients} client${clients === 1 ? "" : "s"}`, clients, seconds, putOf);
+}
+
+export function readsAt(clients: number, seconds: Seconds, isSerializable: boolean): Figure {
+  const name = `${isSerializable ? "serializable" : "linearizable"} reads, ${clients} clients`;
+  return rateOf(name, clients, seconds, (number) => get(keyOf(number), isSerializable));
+}
+
+function rateOf(name: string, clients: number, { warm, measured }: Seconds, next: (number: number) => Call): Figure {
   return {
     shape: THREE,
-    name: `puts, ${clients} client${clients === 1 ? "" : "s"}`,
+    name,
     unit: "/s",
     better: "more",
     async measure(servers) {
       const endpoints = await servers.endpointsFromLeader();
       await warmedUp(endpoints, clients);
-      const result = await putsOf(endpoints, clients, seconds);
+      if (warm > 0) await load(endpoints, clients, warm, next);
+      const result = await load(endpoints, clients, measured, next);
       return { value: result.perSecond, detail: detailOf(result) };
     },
   };
 }
 
-export function readsAt(clients: number, seconds: number, isSerializable: boolean): Figure {
-  return {
-    shape: THREE,
-    name: `${isSerializable ? "serializable" : "linearizable"} reads, ${clients} clients`,
-    unit: "/s",
-    better: "more",
-    async measure(servers) {
-      const endpoints = await servers.endpointsFromLeader();
-      await warmedUp(endpoints, clients);
-      const result = await load(endpoints, clients, seconds, (number) => get(keyOf(number), isSerializable));
-      return { value: result.perSecond, detail: detailOf(result) };
-    },
-  };
-}
-
-function detailOf({
-  p50,
-  p99,
-  failed,
-}: {
-  readonly p50: number;
-  readonly p99: number;
-  readonly failed: number;
-}): string {
+function detailOf({ p50, p99, failed }: Load): string {
   return `p50 ${p50.toFixed(1)} ms, p99 ${p99.toFixed(1)} ms${failed > 0 ? `, ${failed} failed` : ""}`;
 }
 
 /**
  * Many watches of one key with one writer: the number of events a second that reach all watches. The same number of puts comes
- * first to warm up, and is not counted.
+ * first, and again until `warm` seconds have passed, and is not counted.
  */
-export function watchFanOut(watchers: number, puts: number): Figure {
+export function watchFanOut(watchers: number, puts: number, { warm }: Seconds): Figure {
   return {
     shape: THREE,
     name: `watch fan-out, ${watchers} watches`,
@@ -129,7 +124,9 @@ export function watchFanOut(watchers: number, puts: number): Figure {
         for (let at = 0; at < puts; at++) await connections[0]?.call(path, request);
         await until(() => events >= due);
       };
-      await write();
+      const warmUntil = performance.now() + warm * 1_000;
+      do await write();
+      while (performance.now() < warmUntil);
       const start = performance.now();
       await write();
       const seconds = (performance.now() - start) / 1_000;
@@ -269,12 +266,7 @@ const FILLERS = 64;
 const TRIES = 20;
 
 /** Makes `count` calls, and reports its progress. Resolves with the seconds that it took. */
-async function fill(
-  servers: Servers,
-  count: number,
-  what: string,
-  call: (number: number) => ReturnType<typeof put>,
-): Promise<number> {
+async function fill(servers: Servers, count: number, what: string, call: (number: number) => Call): Promise<number> {
   const connections = servers.endpoints.map((endpoint) => new Connection(endpoint));
   const start = performance.now();
   const progress = progressOf(`  ${servers.kind} has taken ${what}`, count);

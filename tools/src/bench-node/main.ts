@@ -21,6 +21,7 @@ import type { Kind } from "./servers.ts";
 const USAGE = `Usage: npm run bench:node -- [options]
 
   --seconds N   of load for each figure of load (5)
+  --warm N      seconds of the same load before that (0): a member becomes faster while Node compiles its code
   --rounds N    of both, one after the other, for each figure (3): the table has the round whose ratio is the median
   --only TEXT   only the figures whose name has TEXT in it
   --long        also memory after a million keys, and a start after 1 GiB of log: some minutes more
@@ -41,6 +42,7 @@ function fail(message: string): never {
 
 type Values = {
   readonly seconds: string;
+  readonly warm: string;
   readonly rounds: string;
   readonly only: string;
   readonly long: boolean;
@@ -59,6 +61,7 @@ function read(): Values {
     return parseArgs({
       options: {
         seconds: { type: "string", default: "5" },
+        warm: { type: "string", default: "0" },
         rounds: { type: "string", default: "3" },
         only: { type: "string", default: "" },
         long: { type: "boolean", default: false },
@@ -133,15 +136,16 @@ if (values.jobs) {
   process.exit(0);
 }
 
+const times = { measured: seconds, warm: wholeFrom(0, "warm", values.warm) };
 const figures: readonly Figure[] = [
-  putsAt(1, seconds),
-  putsAt(10, seconds),
-  putsAt(100, seconds),
-  putsAt(1_000, seconds),
-  putsAlone(100, seconds),
-  readsAt(100, seconds, false),
-  readsAt(100, seconds, true),
-  watchFanOut(300, 200),
+  putsAt(1, times),
+  putsAt(10, times),
+  putsAt(100, times),
+  putsAt(1_000, times),
+  putsAlone(100, times),
+  readsAt(100, times, false),
+  readsAt(100, times, true),
+  watchFanOut(300, 200, times),
   failover(5),
   ...(values.long ? [recoveryOf(1024 ** 3), memoryAfter(1_000_000)] : []),
 ].filter(({ name }) => name.includes(values.only));
