@@ -107,6 +107,29 @@ describe("a large compaction", () => {
     expect(stepsAfter(written(storeMachine.initial, 20_000, keyOf), 19_000)).toBeLessThan(150);
   });
 
+  test("ends although each step is followed by a version that fills a step", () => {
+    const sweeper = new Sweeper();
+    const large = put("last", "v".repeat(300_000));
+    let { state } = run(
+      written(storeMachine.initial, 20_000, () => 0),
+      { type: "compact", revision: 20_000 },
+    );
+    // Until the search has begun.
+    for (let steps = 0; steps < 60; steps++) state = sweeper.step(state) ?? state;
+    for (let steps = 0; steps < 200; steps++) ({ state } = run(sweeper.step(state) ?? state, large));
+    expect(isSwept(state)).toBe(true);
+  });
+
+  test("is given up for a snapshot from another member, also if the next compaction follows at once", () => {
+    const sweeper = new Sweeper();
+    const full = written(storeMachine.initial, 1_000, () => 0);
+    sweeper.step(run(full, { type: "compact", revision: 800 }).state);
+    const received = sweptOf(run(full, { type: "compact", revision: 900 }).state);
+    let { state } = run(received, { type: "compact", revision: 1_000 });
+    while (state.swept === 900) state = sweeper.step(state) ?? expect.unreachable();
+    expect(state.swept).toBe(1_000);
+  });
+
   test("of neighbours does not read the rest of the history", () => {
     const neighbours = written(storeMachine.initial, 5_000, () => 0);
     const more = written(neighbours, 30_000, () => 1);

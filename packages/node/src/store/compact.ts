@@ -23,6 +23,8 @@ export function onCompact(state: StoreState, { revision }: { readonly revision: 
 /** Does the work that commands have left: it finishes deletions, and removes the versions that compactions have hidden. */
 export class Sweeper {
   #steps: Sweep | null = null;
+  /** `swept` when these steps began. It changes at their end, and with a snapshot from another member. */
+  #swept = 0;
 
   /**
    * The state after the next step, which takes some tenths of a millisecond, or null if nothing is left to do. Commands may have
@@ -35,12 +37,8 @@ export class Sweeper {
       this.#steps = null;
       return null;
     }
-    this.#steps ??= sweep(state);
-    const { value, done: isOver } = this.#steps.next(state);
-    if (isOver !== true) return value;
-    // There has been another compaction in the meantime.
-    this.#steps = null;
-    return this.step(state);
+    if (this.#steps === null || state.swept !== this.#swept) [this.#steps, this.#swept] = [sweep(state), state.swept];
+    return this.#steps.next(state).value;
   }
 }
 
@@ -63,20 +61,20 @@ export function sweptOf(state: StoreState): StoreState {
 }
 
 /** Yields the changed state, and receives the present one. */
-type Sweep<T = void> = Generator<StoreState, T, StoreState>;
+type Sweep<T = StoreState> = Generator<StoreState, T, StoreState>;
 
 function* sweep(first: StoreState): Sweep {
   const { compacted } = first;
   const state = yield* removeByChanges(first);
   const changes = dropBefore(byRevision, state.changes, { revision: compacted, sub: 0 });
-  yield { ...state, changes, swept: compacted };
+  return { ...state, changes, swept: compacted };
 }
 
 /**
  * The changes that ended the hidden versions lead to all of them, so there is no need to search the rest of the store. But after writes
  * all over it, they lead to the same pages again and again. Then one search takes less time.
  */
-function* removeByChanges(first: StoreState): Sweep<StoreState> {
+function* removeByChanges(first: StoreState): Sweep {
   const { swept, compacted, changes } = first;
   const after = (revision: number): ChangeKey => ({ revision: revision + 1, sub: 0 });
   const count = rank(byRevision, changes, after(compacted)) - rank(byRevision, changes, after(swept));
@@ -99,11 +97,11 @@ function* removeByChanges(first: StoreState): Sweep<StoreState> {
   return (yield* without(state, versions)).state;
 }
 
-/** Reads the whole history once. Versions that commands add in that time end after `compacted`. */
-function* removeBySearch(first: StoreState, compacted: number): Sweep<StoreState> {
+/** Reads the whole history of `first` once. Versions that commands add later are not hidden, and may come faster than it reads. */
+function* removeBySearch(first: StoreState, compacted: number): Sweep {
   let state = first;
   for (let from: VersionKey | null = { key: "", modRevision: 0 }; from !== null;) {
-    const { hidden, next } = hiddenFrom(state, from, compacted);
+    const { hidden, next } = hiddenFrom(first, from, compacted);
     state = yield { ...state, history: removeAll(byVersion, state.history, hidden) };
     from = next;
   }
