@@ -10,6 +10,7 @@ import { after, run } from "../store/testing/run.ts";
 import type { StoreCommand } from "../store/types.ts";
 import { Applier } from "./applier.ts";
 import type { ApplierOptions } from "./applier.ts";
+import { TidyDebt } from "./tidy-debt.ts";
 
 interface Untidy extends MachineSignature {
   /** The milliseconds of work that are left. */
@@ -81,6 +82,18 @@ test("work that never ends makes neither turns nor the pauses of commands long",
   const { subject, seen } = busy({ leftMs: 100 }, { logBytes: COMMAND.length });
   while (subject.isBehind) await turn();
   expect(seen).toMatchObject({ longestSlice: 16, longestPause: 32 });
+});
+
+test.for([
+  [1, 4],
+  [5_000, 32],
+] as const)("however late the work is, commands of %i ms owe it %i", ([ms, owedMs]) => {
+  const debt = new TidyDebt(Infinity);
+  debt.onCommand(0, true);
+  debt.onSlice(60_000);
+  debt.pay(debt.owedMs);
+  debt.onSlice(ms);
+  expect(debt.owedMs).toBe(owedMs);
 });
 
 const endless = { firstMs: 1_000_000 };

@@ -3,10 +3,11 @@
  * share of the time it may never be done, since commands leave more of it. So once it is late, its share rises while commands go on.
  */
 
-/** Once commands have had this time, the work gets as much as they do. After twice this time it gets twice as much, and so on. */
+/** Once commands have had this time, the work gets as much as they do. After twice this time it gets twice as much, up to `TIMES_MAX`. */
 const EVEN_AFTER_MS = 1_000;
+const TIMES_MAX = 4;
 
-/** The most for one slice of commands. Reads and renewals of leases wait behind them. */
+/** Even after a long command, the next ones wait at most this time: reads and renewals of leases wait behind them. */
 const OWED_MS_MAX = 32;
 
 export class TidyDebt {
@@ -37,7 +38,7 @@ export class TidyDebt {
   onSlice(ms: number): void {
     if (this.#lateMs === null) return;
     this.#lateMs += ms;
-    this.#owedMs = Math.min(OWED_MS_MAX, this.#owedMs + ms * (this.#lateMs / EVEN_AFTER_MS));
+    this.#owedMs = Math.min(OWED_MS_MAX, this.#owedMs + ms * Math.min(TIMES_MAX, this.#lateMs / EVEN_AFTER_MS));
   }
 
   /** The work has had this time. */
