@@ -106,7 +106,7 @@ test.for([
 ] as const)("how many times as long commands take %s", async ([, work, options, times]) => {
   const { subject, seen } = busy(work, options);
   while (subject.isBehind) await turn();
-  expect(seen.now / COMMANDS).toBeCloseTo(times, 0);
+  expect(seen.now / COMMANDS).toBeCloseTo(times, 1);
 });
 
 test("a second compaction or large deletion piles work up; the first one does not, nor does a put", () => {

@@ -71,8 +71,8 @@ function* sweep(first: StoreState): Sweep {
 }
 
 /**
- * The changes that ended the hidden versions lead to all of them, so there is no need to search the rest of the store. But after writes
- * all over it, they lead to the same pages again and again. Then one search takes less time.
+ * Finds each hidden version through the change that replaced or deleted it. After scattered writes this would rewrite the same pages
+ * many times, so it switches to `removeBySearch` if that is likely to read less.
  */
 function* removeByChanges(first: StoreState): Sweep {
   const { swept, compacted, changes } = first;
