@@ -115,3 +115,16 @@ test("nor is one that sends a message", async () => {
   });
   expect((await run(lone(1, { ...waiting, step }))).properties).toMatchObject([{ verdict: "unreached" }]);
 });
+
+test("a message that sets a timer again is a change, so only the state after it is quiescent", () => {
+  const beat = { type: "send", to: nodeId("ann"), message: { type: "beat" }, after: "now" } as const;
+  const effects = [set("tick"), beat];
+  const echoing: Protocol<Waiting> = {
+    ...waiting,
+    start: (_, durable) => ({ state: { durable, volatile: null }, effects }),
+    step: (_, state) => ({ state, effects }),
+  };
+  const synchrony = { timers: { tick: 2 }, since: "start", phases: "any" } as const;
+  const found = assertAgreement(lone(1, echoing, { synchrony, quiescent: { counted: () => true } }), {});
+  expect(found).toMatchObject({ distinct: 2, quiescent: 1 });
+});

@@ -415,13 +415,15 @@ export function naiveCluster(
         .map((timer) => owed("timeout", `${id} ${timer}`));
     });
 
-  /** Whether all states that follow without a fault differ only in the time left on timers. */
+  /** Whether, without a fault, only timeouts change anything from now on, and they only the time left on timers. */
   const doesOnlyTimePass = (state: State): boolean => {
     const ahead = new Map([[encode(state), state]]);
     for (const then of ahead.values()) {
       if (changes(state, { ...then, timeLeft: state.timeLeft })) return false;
-      for (const next of inTime(then))
-        if (!/^(crash|stop|forge)/.test(next.action)) ahead.set(encode(next.state), next.state);
+      for (const { action, state: next } of inTime(then)) {
+        if (action.startsWith("timeout")) ahead.set(encode(next), next);
+        else if (!/^(crash|stop|forge)/.test(action) && changes(then, next)) return false;
+      }
     }
     return true;
   };
