@@ -13,6 +13,7 @@ import { FAN_OUT_CASES, runFanOut } from "./fan-out.ts";
 import { failover, memoryAfter, putsAlone, putsAt, readsAt, recoveryOf, watchFanOut } from "./figures.ts";
 import type { Figure } from "./figures.ts";
 import { runJobs } from "./jobs.ts";
+import { misfitIn } from "./modes.ts";
 import { say } from "./progress.ts";
 import { benchProtocols, tableOf } from "./protocols.ts";
 import { Servers } from "./servers.ts";
@@ -58,7 +59,8 @@ type Values = {
 
 function read(): Values {
   try {
-    return parseArgs({
+    const { values, tokens } = parseArgs({
+      tokens: true,
       options: {
         seconds: { type: "string", default: "5" },
         warm: { type: "string", default: "0" },
@@ -74,7 +76,10 @@ function read(): Values {
         heap: { type: "string" },
         help: { type: "boolean", short: "h", default: false },
       },
-    }).values;
+    });
+    const misfit = misfitIn(tokens.flatMap((token) => (token.kind === "option" ? [token.name] : [])));
+    if (misfit !== null && !values.help) process.stderr.write(`${misfit}\n`);
+    return values;
   } catch (error) {
     return fail(errorText(error));
   }

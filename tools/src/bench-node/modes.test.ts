@@ -1,0 +1,12 @@
+import { expect, test } from "vitest";
+import { misfitIn } from "./modes.ts";
+
+test.each([
+  [["warm", "only"], null],
+  [["keys", "jobs"], null],
+  [["warm", "protocols"], "--warm has no effect with --protocols."],
+  [["jobs", "fan-out"], "--jobs has no effect with --fan-out."],
+  [["keys"], "--keys has no effect without --jobs."],
+])("the flags %j: %s", (given, warning) => {
+  expect(misfitIn(given)).toBe(warning);
+});
