@@ -30,6 +30,8 @@ export type MemberEvents = {
   onHung(isHung: boolean): void;
   /** This member raises the alarm NOSPACE, after which all members refuse writes. Optional, as above. */
   onSpaceAlarm?(shortage: Shortage): void;
+  /** This member begins to refuse writes for lack of memory, as yet without an alarm. Optional, as above. */
+  onMemoryShort?(): void;
   /** A message had to wait: see `HeldMessages`. Optional, as above. */
   onMessageHeld?(): void;
   /** An input that no correct member of this version sends. */

@@ -120,3 +120,10 @@ test("a store that keys without values have filled has room once they are delete
   store = compacted(store);
   expect(alarm.refusalOf(write)).toBeNull();
 });
+
+test("each short lack of memory is logged once, and raises no alarm", async () => {
+  let [fullMs, warnings] = [0, 0];
+  const { alarm, waiting } = rig(1e9, { memoryFullMs: () => fullMs, events: { onMemoryShort: () => warnings++ } });
+  for (fullMs of [0, 1, 2, 0, 0, 1]) expect(await alarm.refusalOf(write)).toEqual(fullMs === 0 ? null : refused);
+  expect([warnings, waiting]).toEqual([2, []]);
+});

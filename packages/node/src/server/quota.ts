@@ -51,7 +51,7 @@ export type SpaceAlarmOptions = {
   readonly memberId: MemberId;
   readonly store: () => StoreState;
   readonly propose: (command: StoreCommand) => Promise<StoreResult>;
-  readonly events: Pick<MemberEvents, "onSpaceAlarm">;
+  readonly events: Pick<MemberEvents, "onSpaceAlarm" | "onMemoryShort">;
 };
 
 /**
@@ -67,6 +67,7 @@ export class SpaceAlarm {
   #size = 0;
   #changedBytes = 0;
   readonly #pendingKeys: PendingBytes;
+  #wasMemoryShort = false;
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
@@ -83,6 +84,8 @@ export class SpaceAlarm {
     if (sizeInUseOf(store()) + bytesIn(command, ofData) >= quotaBytes) return this.#refuse("quota");
     if (this.#isIndexFull()) return this.#refuse("index");
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
+    if (fullMs > 0 && !this.#wasMemoryShort) this.#options.events.onMemoryShort?.();
+    this.#wasMemoryShort = fullMs > 0;
     return fullMs === 0 ? null : Promise.resolve({ revision: store().revision, ok: false, error: "noSpace" });
   }
 

@@ -54,6 +54,12 @@ export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents
         "the cluster refuses writes until there is space and an operator has cleared the alarm NOSPACE",
       );
     },
+    onMemoryShort() {
+      log.warn(
+        {},
+        "this member refuses writes while Node's heap is nearly full; if that recurs, raise --max-old-space-size",
+      );
+    },
     onMessageHeld: () => {
       metrics.onMessageHeld();
     },
