@@ -16,6 +16,8 @@ export type ApplierOptions<M extends MachineSignature> = {
   readonly machine: StateMachine<M>;
   /** The initial state. Commands that it includes may be delivered again, and are skipped. */
   readonly replica: Replica<M>;
+  /** Whether the initial state has work left that can wait. */
+  readonly hasWorkLeft?: boolean;
   readonly now: () => number;
   /**
    * Prepares a delivered value for which `machine.apply` would take long, in slices. Null if that is not necessary, or it is
@@ -28,7 +30,7 @@ export type ApplierOptions<M extends MachineSignature> = {
   readonly isAwaited: () => boolean;
   /** Whether a command has left more of this work before the earlier was done. */
   readonly pilesUp: (before: M["state"], after: M["state"]) => boolean;
-  /** The size at which the log is usually cut. That needs a saved state, and so the end of this work: see `TidyDebt`. */
+  /** The size at which the log is usually cut: see `TidyDebt`. */
   readonly logBytes: number;
   /** Whether the commands are those that a start has found. They owe this work no time, since they don't make the log longer. */
   readonly isStarting: () => boolean;
@@ -63,11 +65,11 @@ export class Applier<M extends MachineSignature> {
   /** The unfinished preparation of the next output, or null. */
   #work: Generator<unknown, void> | null = null;
   #turn: NodeJS.Immediate | null = null;
-  /** Whether no work is left that can wait. A saved state has none. */
-  #isTidy = true;
+  /** Whether no work is left that can wait. */
+  #isTidy: boolean;
   readonly #debt: TidyDebt;
-  /** Callers that wait until none is left. */
-  #onTidy: ((replica: Replica<M>) => void)[] = [];
+  /** Callers that wait for this work. Each returns true once its wait is over. */
+  #onTidy: (() => boolean)[] = [];
   /** Whether this work has to wait: see `relieve`. */
   #isHeld = false;
   /** Whether the preparation has to wait: see `workOut`. */
@@ -80,6 +82,7 @@ export class Applier<M extends MachineSignature> {
     // The initial state is not stored here, so that its replaced parts can be removed from memory and disk.
     this.#options = options;
     this.#replica = first;
+    this.#isTidy = options.hasWorkLeft !== true;
     this.#debt = new TidyDebt(options.logBytes);
   }
 
@@ -102,12 +105,18 @@ export class Applier<M extends MachineSignature> {
   }
 
   /**
-   * Resolves when no work is left that could wait, with the replica of that moment: the next command may leave more before the
-   * caller continues.
+   * Resolves when no work is left that could wait, or enough of it is done. The result is the replica of that moment: the next command
+   * may leave more before the caller continues.
    */
-  tidied(): Promise<Replica<M>> {
-    if (this.#isTidy || this.#isStopped) return Promise.resolve(this.#replica);
-    return new Promise((resolve) => this.#onTidy.push(resolve));
+  tidied(isEnough?: (state: M["state"]) => boolean): Promise<Replica<M>> {
+    return new Promise((resolve) => {
+      const tell = (): boolean => {
+        const isOver = this.#isTidy || this.#isStopped || isEnough?.(this.#replica.state) === true;
+        if (isOver) resolve(this.#replica);
+        return isOver;
+      };
+      if (!tell()) this.#onTidy.push(tell);
+    });
   }
 
   /** Queues an output for the next `run` or a later one. */
@@ -192,8 +201,8 @@ export class Applier<M extends MachineSignature> {
       }
       ms = now() - begun;
     }
-    if (!this.#isTidy) return this.#debt.pay(ms);
-    this.#debt.clear();
+    if (this.#isTidy) this.#debt.clear();
+    else this.#debt.pay(ms);
     this.#tellTidy();
   }
 
@@ -218,7 +227,7 @@ export class Applier<M extends MachineSignature> {
   }
 
   #tellTidy(): void {
-    for (const tell of this.#onTidy.splice(0)) tell(this.#replica);
+    this.#onTidy = this.#onTidy.filter((tell) => !tell());
   }
 
   /**

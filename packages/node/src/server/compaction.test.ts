@@ -195,3 +195,11 @@ test("what a compaction has removed afterwards is saved too, although it was a s
   compaction.onSwept(600);
   expect(compaction.isDue(9_000, 0)).toBe(true);
 });
+
+test("a stop saves the result of a sweep only at a new index", () => {
+  const compaction = new Compaction({ commands: 100, bytes: Infinity, kept: 0.2, changedBytes: Infinity });
+  compaction.onSwept(10_000);
+  expect(compaction.isDueAtStop(false)).toBe(false);
+  compaction.onApplied(null, 0);
+  expect(compaction.isDueAtStop(false)).toBe(true);
+});

@@ -111,11 +111,11 @@ export class Compaction {
 
   /** Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. */
   isDue(now: number, changedBytes: number, { isAlone = false, isSmall = false }: Situation = {}): boolean {
-    const { commands: commandsMax, bytes: bytesMax, kept, changedBytes: changedMax } = this.#limits;
-    const { commands, bytes, changes } = this.#since(this.#saved);
+    const { commands: commandsMax, kept, changedBytes: changedMax } = this.#limits;
+    const { commands, changes } = this.#since(this.#saved);
     if (commands === 0) return false;
     if (changedBytes >= changedMax && !isSmall) return true;
-    if (commands >= commandsMax || bytes >= bytesMax * kept) return true;
+    if (this.isDueForLog()) return true;
     if (now - this.#appliedAt >= IDLE_MS && changes >= IDLE_CHANGES_MIN) return true;
     if (changedBytes > changes * BYTES_PER_CHANGE) return false;
     if (changes >= Math.min(CHANGES_MIN, commandsMax * kept)) return true;
@@ -124,12 +124,20 @@ export class Compaction {
     return now - (this.#firstAppliedAt ?? now) >= Math.max(PERIOD_MS, this.#savingMs * PERIOD_TIMES);
   }
 
+  /** Whether the log needs another saved state at which it can be cut. */
+  isDueForLog(): boolean {
+    const { commands, bytes } = this.#since(this.#saved);
+    return commands >= this.#limits.commands || bytes >= this.#limits.bytes * this.#limits.kept;
+  }
+
   /**
    * Whether a member that stops should save its state, since its next start would have much to apply. On a slow disk, that takes longer
    * than applying few changes, and a stop has little time.
    */
   isDueAtStop(isDiskSlow: boolean): boolean {
-    return this.#since(this.#saved).changes >= (isDiskSlow ? CHANGES_MIN : STOP_CHANGES_MIN);
+    const { commands, changes } = this.#since(this.#saved);
+    // A sweep changes the state without a command, but a member must not have two different snapshots for one index.
+    return commands > 0 && changes >= (isDiskSlow ? CHANGES_MIN : STOP_CHANGES_MIN);
   }
 
   /** The data to keep about a state that is being saved. */

@@ -22,6 +22,7 @@ import { Shell } from "../shell/shell.ts";
 import type { Checkpoint } from "../storage/index.ts";
 import {
   archivedBetween,
+  canBeSaved,
   changesBetween,
   diskSizeOf,
   isCrowdedFor,
@@ -83,7 +84,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #inbox: Inbox<S>;
   readonly #overload: Overload<S>;
   readonly #outbox: Outbox<S["message"]>;
-  readonly #sweeper = new Sweeper();
+  #sweeper = new Sweeper();
   readonly #committedMembers = new CommittedMembers();
   readonly #shell: Shell<TotalOrderView<S>>;
   /** Requests of operators and of this node itself, for the next turn. */
@@ -149,9 +150,11 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const applying = withApplyFailures(once, (index, command, error) => {
       listener.onApplyFailed(index, command, error);
     });
+    const found = this.#found(durable);
     this.#applier = new Applier({
       machine: addressed(withSlowApplyWarning(applying, now, options.spans, onSlowApply)),
-      replica: this.#found(durable),
+      replica: found,
+      hasWorkLeft: !isSwept(found.state.machine),
       now,
       workOut: ({ machine: store }, delivered) => {
         const command = otherThanPut(delivered);
@@ -264,6 +267,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   begin(): void {
     const { voters } = this.#view;
     this.#shell.begin(voters.length === 1 && voters[0] === this.#options.setup.self);
+    if (!isSwept(this.store)) this.#applier.run();
   }
 
   propose(command: ClientCommand): Promise<StoreResult> {
@@ -385,7 +389,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   async stored(): Promise<{ readonly store: StoreState; readonly applied: number }> {
-    const { state, applied } = await this.#applier.tidied();
+    const { state, applied } = await this.#applier.tidied(({ machine: store }) => canBeSaved(store));
     const store = state.machine;
     await this.#options.storage.storeChunks(pagesOf(store));
     return { store, applied };
@@ -488,6 +492,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
         break;
       case "restored":
         this.#hasMembers = membersOf(this.store).length > 0;
+        this.#sweeper = new Sweeper();
         this.#saver.onRestored();
         break;
       case "answer":
@@ -537,9 +542,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #saveIfDue(): void {
     const followers = this.followers();
     this.#cutIfDue(followers);
-    // Entries that are about to be removed should not be written.
-    if (!isSwept(this.store)) return;
-    this.#saver.saveIfDue(() => this.#checkpoint(), followers, diskSizeOf(this.store));
+    if (isSwept(this.store)) this.#saver.saveIfDue(() => this.#checkpoint(), followers, diskSizeOf(this.store));
+    else if (canBeSaved(this.store)) this.#saver.saveIfLogNeeds(() => this.#checkpoint());
   }
 
   #cutIfDue(followers: readonly Follower[] | null): void {

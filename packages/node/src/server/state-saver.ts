@@ -151,6 +151,11 @@ export class StateSaver {
     this.#save(present()).catch(onFailure);
   }
 
+  /** During a compaction, a save writes entries that are about to be removed. That is only worth it to keep the log short. */
+  saveIfLogNeeds(present: () => Checkpoint): void {
+    if (this.#saving === null && this.#compaction.isDueForLog()) this.#save(present()).catch(this.#options.onFailure);
+  }
+
   #save(checkpoint: Checkpoint): Promise<void> {
     const { storage, clock } = this.#options;
     const begun = clock.now();
@@ -177,9 +182,9 @@ export class StateSaver {
   }
 
   /**
-   * While work is left that can wait, the state is not saved, but the changed pages take memory. If they take too much, this writes
+   * While work is left that can wait, the state is seldom saved, but the changed pages take memory. If they take too much, this writes
    * them without a list. It returns this write if the work has to wait for it. Commands alone don't make it wait: they can keep the
-   * disk busy all the time, and then the work would never end, nor the log be cut.
+   * disk busy all the time, and then the work would never end.
    */
   relieve(pages: () => readonly Plain[]): Promise<void> | null {
     const { storage, limits, onFailure } = this.#options;

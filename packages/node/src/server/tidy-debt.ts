@@ -1,6 +1,7 @@
 /**
- * The time that commands owe to the work that can wait. Until that work is done, the state is not saved and the log grows. With a small
- * share of the time it may never be done, since commands leave more of it. So once it is late, its share rises while commands go on.
+ * The time that commands owe to the work that can wait. Until it is done, a compaction frees too little space, and a deletion keeps the log
+ * from being cut. With a small share of the time it may never be done, since commands leave more of it. So once it is late, its share rises
+ * while commands go on.
  */
 
 /** Once commands have had this time, the work gets as much as they do. After twice this time it gets twice as much, up to `TIMES_MAX`. */
@@ -28,7 +29,7 @@ export class TidyDebt {
     return this.#owedMs;
   }
 
-  /** The work is late once a command piles more of it up, or the log is full. */
+  /** The work is late once a command piles more of it up, or the commands would fill the log. */
   onCommand(bytes: number, pilesUp: boolean): void {
     this.#bytes += bytes;
     if (pilesUp || this.#bytes > this.#logBytes) this.#lateMs ??= 0;

@@ -24,17 +24,20 @@ function visible(state: StoreState) {
   };
 }
 
-test("no answer depends on how much is removed", () => {
-  const sequences = fc.array(fc.tuple(commands, fc.nat(3)), { maxLength: 40, size: "max" });
+const copyOf = (state: StoreState) => storeMachine.fromChunks(storeMachine.toChunks(state));
+
+test("no answer depends on how much is removed, or on when the store is replaced by its snapshot", () => {
+  const sequences = fc.array(fc.tuple(commands, fc.nat(3), fc.nat(4)), { maxLength: 40, size: "max" });
   const property = fc.property(sequences, (sequence) => {
-    const sweeper = new Sweeper();
+    let sweeper = new Sweeper();
     let [state, swept]: [StoreState, StoreState] = [storeMachine.initial, storeMachine.initial];
-    for (const [index, [command, steps]] of sequence.entries()) {
+    for (const [index, [command, steps, die]] of sequence.entries()) {
       const [some, all] = [state, swept].map((of) => storeMachine.apply(of, command, index));
       expect(some?.result).toEqual(all?.result);
       state = some?.state ?? state;
       swept = sweptOf(all?.state ?? swept);
       for (let at = 0; at < steps; at++) state = sweeper.step(state) ?? state;
+      if (die === 4) [state, sweeper] = [copyOf(state), new Sweeper()];
       expect(visible(state)).toEqual(visible(swept));
     }
     expect(withEntries(state)).toEqual(withEntries(swept));
@@ -120,14 +123,22 @@ describe("a large compaction", () => {
     expect(isSwept(state)).toBe(true);
   });
 
-  test("is given up for a snapshot from another member, also if the next compaction follows at once", () => {
+  test("goes on from a snapshot that was taken in the middle of it", () => {
     const sweeper = new Sweeper();
-    const full = written(storeMachine.initial, 1_000, () => 0);
-    sweeper.step(run(full, { type: "compact", revision: 800 }).state);
-    const received = sweptOf(run(full, { type: "compact", revision: 900 }).state);
-    let { state } = run(received, { type: "compact", revision: 1_000 });
-    while (state.swept === 900) state = sweeper.step(state) ?? expect.unreachable();
-    expect(state.swept).toBe(1_000);
+    const full = written(storeMachine.initial, 5_000, (at) => at % 100);
+    let { state } = run(full, { type: "compact", revision: 4_000 });
+    while (state.history.count > 3_000) state = sweeper.step(state) ?? expect.unreachable();
+    const copy = copyOf(state);
+    expect(copy.history.count).toBe(state.history.count);
+    expect(pastsOf(sweptOf(copy))).toEqual(pastsOf(full).filter(([, until]) => until > 4_000));
+  });
+
+  test("removes what an earlier release has left of such a snapshot", () => {
+    const compacted = (state: StoreState, revision: number) => sweptOf(run(state, { type: "compact", revision }).state);
+    const misread = { ...written(storeMachine.initial, 1_000, () => 0), compacted: 800, swept: 800 };
+    const upgraded = compacted(misread, 900);
+    expect(upgraded.history.count).toBeGreaterThan(800);
+    expect(compacted(upgraded, 1_001).history.count).toBe(0);
   });
 
   test("of neighbours does not read the rest of the history", () => {

@@ -20,10 +20,13 @@ export function onCompact(state: StoreState, { revision }: { readonly revision: 
   return done({ ...state, compacted: revision });
 }
 
-/** Does the work that commands have left: it finishes deletions, and removes the versions that compactions have hidden. */
+/**
+ * Does the work that commands have left: it finishes deletions, and removes the versions that compactions have hidden. A snapshot from
+ * another member needs a new one, since it may still have what this one has removed.
+ */
 export class Sweeper {
   #steps: Sweep | null = null;
-  /** `swept` when these steps began. It changes at their end, and with a snapshot from another member. */
+  /** `swept` when these steps began. It changes at their end. */
   #swept = 0;
 
   /**
@@ -47,6 +50,12 @@ export function isSwept({ swept, compacted, deletions }: StoreState): boolean {
   return swept === compacted && deletions.length === 0;
 }
 
+/** `swept` for a snapshot. The last step of a sweep drops the earlier changes, so they show where an unfinished one has begun. */
+export function sweptBy(changes: StoreState["changes"], compacted: number): number {
+  const first = changes.firsts[0]?.revision ?? compacted;
+  return first < compacted ? first - 1 : compacted;
+}
+
 /** Whether a command has left more to do while there still was something. */
 export function pilesUp(before: StoreState, after: StoreState): boolean {
   return !isSwept(before) && (after.compacted > before.compacted || after.deletions.length > before.deletions.length);
@@ -65,7 +74,9 @@ type Sweep<T = StoreState> = Generator<StoreState, T, StoreState>;
 
 function* sweep(first: StoreState): Sweep {
   const { compacted } = first;
-  const state = yield* removeByChanges(first);
+  // Each past version has a change, unless an earlier release has taken a snapshot's unfinished compaction for finished.
+  const lacksChanges = first.history.count > first.changes.count;
+  const state = yield* lacksChanges ? removeBySearch(first, compacted) : removeByChanges(first);
   const changes = dropBefore(byRevision, state.changes, { revision: compacted, sub: 0 });
   return { ...state, changes, swept: compacted };
 }

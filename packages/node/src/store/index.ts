@@ -19,7 +19,7 @@ export { passWorkOf, scansIn, scanWorkOf } from "./scans.ts";
 export { bytesOfChunk, receivedChunk, sentChunk } from "./sent-chunks.ts";
 export { lengthOfRead } from "./read-length.ts";
 export type { ReadLength } from "./read-length.ts";
-export { contentOf, pageOf, pagesOf, withChunksOf } from "./snapshot.ts";
+export { canBeSaved, contentOf, pageOf, pagesOf, withChunksOf } from "./snapshot.ts";
 export { alarmsOf, compactedOf, keyCountOf, keysFrom, leaseGrantOf, leasesOf, leaseTtlOf } from "./state.ts";
 export {
   archivedBetween,

@@ -142,7 +142,7 @@ test("only visible versions are kept, and their size is known", () => {
     }
     const swept = sweptOf(state);
     expect(swept.current.count + swept.history.count).toBe(versions.size);
-    expect(sizeOf(swept)).toBe(sizeOf(storeMachine.fromChunks(storeMachine.toChunks(state))));
+    expect(sizeOf(swept)).toBe(sizeOf(sweptOf(storeMachine.fromChunks(storeMachine.toChunks(state)))));
   });
   fc.assert(property, { numRuns: 200 });
 });
@@ -152,7 +152,7 @@ test("a snapshot contains the whole store, and the restored store has the same s
     const { state } = run(before);
     const chunks = storeMachine.toChunks(state).map(contentOf);
     const copy = storeMachine.fromChunks(JSON.parse(JSON.stringify(chunks)));
-    expect(copy).toEqual(sweptOf(state));
+    expect(sweptOf(copy)).toEqual(sweptOf(state));
     expect(storeMachine.toChunks(copy).map(contentOf)).toEqual(chunks);
     const resume = (from: StoreState): StoreState =>
       after.reduce((last, command, index) => storeMachine.apply(last, command, index).state, from);

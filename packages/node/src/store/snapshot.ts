@@ -10,7 +10,7 @@
 import { InvariantViolation } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { isAlarmType, isMembers } from "./commands.ts";
-import { sweptOf } from "./compact.ts";
+import { sweptBy, sweptOf } from "./compact.ts";
 import { byAttachment, byKey, byLease, byRevision, byVersion } from "./orders.ts";
 import type { Attachment, Change, Lease, Past } from "./orders.ts";
 import { hasFields, isBytes, isCount, isGrantedLeaseId, isLeaseId, isListOf, isMemberId } from "./plain.ts";
@@ -39,7 +39,17 @@ type Manifest = Omit<StoreState, TreeName | "swept" | "deletions"> & {
   readonly trees: { readonly [N in TreeName]: TreeManifest };
 };
 
-/** Takes long if work is left that could wait (`Sweeper`), since a snapshot has none. */
+/** Whether `toChunks` is quick. A snapshot can hold an unfinished compaction, but not an unfinished deletion. */
+export function canBeSaved({ deletions }: StoreState): boolean {
+  return deletions.length === 0;
+}
+
+/** Does the work that is left, unless `fromChunks` would find it again. */
+function readyToSave(state: StoreState): StoreState {
+  return canBeSaved(state) && sweptBy(state.changes, state.compacted) < state.compacted ? state : sweptOf(state);
+}
+
+/** Takes long unless `canBeSaved`. */
 export function toChunks(state: StoreState): readonly Plain[] {
   return withChunksOf(state, []);
 }
@@ -55,7 +65,7 @@ export function withChunksOf(state: StoreState, others: readonly Plain[]): reado
     swept: _swept,
     deletions: _deletions,
     ...small
-  } = sweptOf(state);
+  } = readyToSave(state);
   const parts = {
     current: partsOf(current),
     history: partsOf(history),
@@ -141,7 +151,8 @@ export function fromChunks(chunks: readonly Plain[]): StoreState {
   const changes = built("changes", byRevision, isChange);
   const leases = built("leases", byLease, isLease);
   const attachments = built("attachments", byAttachment, isAttachment);
-  return { ...small, swept: small.compacted, deletions: [], current, history, changes, leases, attachments };
+  const swept = sweptBy(changes, small.compacted);
+  return { ...small, swept, deletions: [], current, history, changes, leases, attachments };
 }
 
 type IsEntry<T extends Plain> = (value: Plain) => value is T;
