@@ -1,6 +1,6 @@
 /** A member whose compaction takes long, since its clock lets it take one step in each turn. */
 
-import { nodeId } from "@quorate/core";
+import { log, nodeId } from "@quorate/core";
 import { expect, onTestFinished, test } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { isSwept, sentChunk, storeMachine } from "../store/index.ts";
@@ -9,7 +9,7 @@ import { del } from "../store/testing/requests.ts";
 import { run } from "../store/testing/run.ts";
 import { once } from "./session-machine.ts";
 import { raftRunnable } from "../protocols/raft.ts";
-import { open, put, self, setup, turn } from "./testing/replication-rig.ts";
+import { initial, open, put, self, setup, turn } from "./testing/replication-rig.ts";
 
 /** Each look at it takes longer than a slice of the applier. */
 class BusyClock extends FakeClock {
@@ -73,7 +73,12 @@ test("a backup waits for a large deletion, but not for the compaction", async ()
 });
 
 test("a member that starts with it finishes it, also without a leader", async () => {
-  const { member } = memberWith(unswept, [self, other]);
+  const checkpoint = { applied: 1, chunks: storeMachine.toChunks(unswept) };
+  const durable = { ...initial, term: 1, log: log.append(initial.log, [{ type: "noop", term: 1 }]) };
+  const given = { setup: { ...setup, voters: [self, other] }, durable, checkpoint, committed: 1 };
+  const member = open({ ...given, clock: new BusyClock(), commandsMax: 1_000 });
+  onTestFinished(() => member.stop());
+  member.begin();
   expect(isSwept(member.store)).toBe(false);
   await member.swept();
   expect(member.store.history.count).toBe(0);

@@ -10,7 +10,7 @@ import { SLICE_KEYS } from "./slices.ts";
 import { commands } from "./testing/arbitraries.ts";
 import { withEntries } from "./testing/entries.ts";
 import { after, run } from "./testing/run.ts";
-import { get, put } from "./testing/requests.ts";
+import { del, get, put, txn } from "./testing/requests.ts";
 import { entriesFrom } from "./tree/read.ts";
 
 /** Everything that clients and other members can learn about a store. */
@@ -43,6 +43,11 @@ test("no answer depends on how much is removed, or on when the store is replaced
     expect(withEntries(state)).toEqual(withEntries(swept));
   });
   fc.assert(property, { numRuns: 200 });
+});
+
+test.each([2, 3])("a key that the first change put and deleted goes from a snapshot compacted at %i", (revision) => {
+  const state = after(txn([put("a", "1"), del("a", "\0")]), put("b", "1"), { type: "compact", revision });
+  expect([state.history.count, sweptOf(copyOf(state)).history.count]).toEqual([1, 0]);
 });
 
 const KEYS = 10 * SLICE_KEYS;
