@@ -46,7 +46,8 @@ export interface PropertyResult {
   readonly ending?: RunEnding;
   /**
    * For a property of runs that holds: some runs need more than the model allows, so they were not judged. A constraint excludes
-   * their states, or the budget of a timer is used up that would have to fire.
+   * their states, or the budget of a timer is used up that would have to fire. The latter counts for a `quiescent` property too, also if
+   * it is `unreached`.
    */
   readonly isBounded?: true;
   /** For a property that holds: it was not shown to hold if each delivery consumes its message, see `Network.consumes`. */
@@ -135,7 +136,7 @@ export function resultOf(
 ): RunResult {
   const findings = reduction?.findings(explorer) ?? explorer;
   const { ending } = findings;
-  const properties = [...propertiesOf(system, findings, explorer.quiescent, isBrief), ...runs];
+  const properties = [...propertiesOf(system, findings, explorer, isBrief), ...runs];
   const distinct = explorer.distinct;
   const { full, queued } = explorer;
   return {
@@ -176,7 +177,7 @@ function verdictOf({ ending }: Pick<Findings, "ending">, properties: readonly Pr
 function propertiesOf(
   system: System,
   { ending, reached }: Findings,
-  quiescentStates: number,
+  ends: Pick<Explorer, "quiescent" | "outOfBudget">,
   isBrief: boolean,
 ): readonly PropertyResult[] {
   const violated = ending?.type === "violated" ? ending : null;
@@ -204,8 +205,9 @@ function propertiesOf(
   });
   const quiescent = system.quiescent.map(({ name }): PropertyResult => {
     const broken = violated?.kind === "quiescent" && violated.name === name;
-    const held = ending === null && quiescentStates === 0 ? "unreached" : unbroken;
-    return { name, kind: "quiescent", verdict: broken ? "violated" : held, trace: broken ? trace : null };
+    const held = ending === null && ends.quiescent === 0 ? "unreached" : unbroken;
+    const bounded = ending === null && ends.outOfBudget > 0 ? ({ isBounded: true } as const) : {};
+    return { name, kind: "quiescent", verdict: broken ? "violated" : held, trace: broken ? trace : null, ...bounded };
   });
   const deadlock = violated?.kind === "deadlock";
   const forbidden: readonly PropertyResult[] =

@@ -55,8 +55,18 @@ function inOne(subject: Cluster | Model): Explorer {
   return explorer;
 }
 
-const foundBy = ({ distinct, generated, depth, ending, reached, quiescent, outdegrees, actionCounts }: Explorer) => ({
-  counts: [distinct, generated, depth, quiescent, outdegrees],
+const foundBy = ({
+  distinct,
+  generated,
+  depth,
+  ending,
+  reached,
+  quiescent,
+  outOfBudget,
+  outdegrees,
+  actionCounts,
+}: Explorer) => ({
+  counts: [distinct, generated, depth, quiescent, outOfBudget, outdegrees],
   ending,
   reached,
   actions: actionCounts.filter(({ taken }) => taken > 0),

@@ -3,11 +3,14 @@
 import { describe, expect, test } from "vitest";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
+import { collected } from "../report/console.ts";
+import { reportProperties } from "../report/text.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { assertAgreement } from "../testing/agreement.ts";
 import { greeters } from "../testing/greeting.ts";
 import type { Greeting, Options } from "../testing/greeting.ts";
+import { runInParts } from "../testing/in-parts.ts";
 import { replay } from "../trace/replay.ts";
 
 const partition = { faults: { partitions: 1 } } as const;
@@ -37,6 +40,33 @@ test.each<[string, Partial<Greeting["config"]>, Options, number, "holds" | "viol
   const counted = { ...subject.options, quiescent: { counted: () => true } };
   expect(assertAgreement({ kind: "cluster", options: counted }, {}).quiescent).toBe(states);
   expect((await run(subject)).properties).toMatchObject([{ name: "heard", kind: "quiescent", verdict }]);
+});
+
+describe("runs that stop because a timer has used up its budget", () => {
+  // Only a stop of ann ends her timer.
+  const insisting = (options: Options) =>
+    greeters(
+      { insists: true },
+      { timeouts: 2, faults: { crashStop: 1 }, quiescent: { counted: () => true }, ...options },
+    );
+
+  test("are noticed by one search, by several, and by a reduced one", async () => {
+    const subject = insisting({});
+    expect(assertAgreement(subject, {}).outOfBudget).toBeGreaterThan(0);
+    const results = [await run(subject), await runInParts(subject, 3, 2), await run(subject, { reduce: "all" })];
+    for (const { properties } of results) expect(properties).toMatchObject([{ verdict: "holds", isBounded: true }]);
+  });
+
+  test.each<[string, Options, boolean]>([
+    ["are in the report", {}, true],
+    ["are in it also if no state is quiescent", { faults: {} }, true],
+    ["don't exist if the timer would change nothing", set, false],
+    ["don't exist if it is not part of the model", { timeouts: 0 }, false],
+  ])("%s", async (_, options, isNoted) => {
+    const result = await run(insisting(options));
+    const text = collected((console) => reportProperties(console, result)).join("\n");
+    expect(text.includes("Not judged: runs that stop because a timer")).toBe(isNoted);
+  });
 });
 
 /** Counts to 3, and may then signal the end by an action that changes nothing, as is usual in TLA+. */

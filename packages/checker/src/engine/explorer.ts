@@ -48,6 +48,8 @@ export class Explorer implements Sink {
   isConstrained = false;
   /** The number of quiescent states, if any property is about them. */
   quiescent = 0;
+  /** Likewise the number of states in which runs stop only because timers have used up their budgets. */
+  outOfBudget = 0;
   /** The states of the full space that the expanded ones stand for, and their successors, see `System.size`. */
   readonly full: { distinct: number; generated: number; quiescent: number } = {
     distinct: 0,
@@ -226,6 +228,7 @@ export class Explorer implements Sink {
       this.passedOver = 0;
       this.isConstrained = false;
       this.quiescent = 0;
+      this.outOfBudget = 0;
       this.full.distinct = 0;
       this.full.generated = 0;
       this.full.quiescent = 0;
@@ -402,12 +405,13 @@ export class Explorer implements Sink {
   save(): SavedSearch {
     const { tags, lanes, capacity } = this.#own.tables;
     const [frontier, log] = [this.#frontier.save(), this.#log.save()];
-    const { generated, passedOver, quiescent, depth, full } = this;
+    const { generated, passedOver, quiescent, outOfBudget, depth, full } = this;
     return {
       counts: {
         generated,
         passedOver,
         quiescent,
+        outOfBudget,
         depth,
         fullDistinct: full.distinct,
         fullGenerated: full.generated,
@@ -429,8 +433,8 @@ export class Explorer implements Sink {
   /** Continues a search that was saved, in place of one that has not begun. */
   load({ counts, chunks: [frontier, log], arrays, ...saved }: SavedSearch): void {
     const { distinct = 0, queued = 0, levelEnd = 0, fullDistinct = 0, fullGenerated = 0 } = counts;
-    const { generated = 0, passedOver = 0, quiescent = 0, depth = 0, expanded = levelEnd } = counts;
-    Object.assign(this, { generated, passedOver, quiescent, depth, isConstrained: saved.isConstrained });
+    const { generated = 0, passedOver = 0, quiescent = 0, outOfBudget = 0, depth = 0, expanded = levelEnd } = counts;
+    Object.assign(this, { generated, passedOver, quiescent, outOfBudget, depth, isConstrained: saved.isConstrained });
     Object.assign(this.full, { distinct: fullDistinct, generated: fullGenerated, quiescent });
     this.outdegrees = [...saved.outdegrees];
     for (const [name, path] of saved.reached) this.#reached.set(name, path);
@@ -623,7 +627,9 @@ export class Explorer implements Sink {
   }
 
   #judgeQuiescent(index: number, size: number): void {
-    if (!this.#quiescence.isHere()) return;
+    const end = this.#quiescence.endHere();
+    if (end === "budget") this.outOfBudget++;
+    if (end !== "quiescent") return;
     this.quiescent++;
     this.full.quiescent += size;
     const name = this.#quiescence.firstBroken()?.name;

@@ -15,6 +15,10 @@ export class Quiescence implements Sink {
   #goesOn = false;
   /** Whether the successors come from `timeouts`, which ignores budgets. */
   #isOfTimers = false;
+  /** The actions that budgets allow in the state. All nodes share the budget of a timer. */
+  readonly #allowed: number[] = [];
+  /** Whether one of them is a timeout that changes the state. */
+  #mayTimeOut = false;
 
   constructor(system: System) {
     this.#system = system;
@@ -22,13 +26,21 @@ export class Quiescence implements Sink {
 
   /** Whether the system's current state is quiescent. */
   isHere(): boolean {
+    return this.endHere() === "quiescent";
+  }
+
+  /** How runs end in the system's current state, or null. At `"budget"` they would go on, if timers had not used up their budgets. */
+  endHere(): "quiescent" | "budget" | null {
     this.#goesOn = false;
+    this.#mayTimeOut = false;
+    this.#allowed.length = 0;
     this.#system.successors(this);
-    if (this.#goesOn) return false;
+    if (this.#goesOn) return null;
     this.#isOfTimers = true;
     this.#system.timeouts(this);
     this.#isOfTimers = false;
-    return !this.#goesOn;
+    if (!this.#goesOn) return "quiescent";
+    return this.#mayTimeOut ? null : "budget";
   }
 
   /** The first `quiescent` property that the current state breaks, or null. */
@@ -51,14 +63,21 @@ export class Quiescence implements Sink {
   }
 
   isKnown(lo: number, hi: number, action: number): boolean {
-    this.#goesOn ||= this.isLeftBy(lo, hi, action);
+    this.#note(lo, hi, action);
     return true;
   }
 
   countSleeping(): void {}
 
   emit(_length: number, lo: number, hi: number, _notes: Notes, action: number): boolean {
-    this.#goesOn ||= this.isLeftBy(lo, hi, action);
+    this.#note(lo, hi, action);
     return false;
+  }
+
+  #note(lo: number, hi: number, action: number): void {
+    if (!this.#isOfTimers) this.#allowed.push(action);
+    if (!this.isLeftBy(lo, hi, action)) return;
+    this.#goesOn = true;
+    this.#mayTimeOut ||= this.#isOfTimers && this.#allowed.includes(action);
   }
 }

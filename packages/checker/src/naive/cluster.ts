@@ -428,25 +428,31 @@ export function naiveCluster(
     return true;
   };
 
-  /**
-   * Whether no possible action changes the state. Faults don't count, since they need not happen, and timers count whatever
-   * their budgets.
-   */
-  const isQuiescent = (state: State, transitions: readonly NaiveTransition<State>[]): boolean => {
-    const isSame = (next: State): boolean => encode(next) === encode(state);
-    if (state.timeLeft !== null) return doesOnlyTimePass(state);
+  /** Whether neither these timers nor any other possible action changes the state. Faults don't count, since they need not happen. */
+  const rests = (
+    state: State,
+    transitions: readonly NaiveTransition<State>[],
+    counts: (timer: string) => boolean,
+  ): boolean => {
     const aside = ["timeout", "lose", "duplicate", "forge", "crash", "stop", "partition"];
-    const timers = ids.every((id) => {
+    const others = transitions.filter(({ action }) => !aside.includes(action.split(" ")[0] ?? ""));
+    if (others.some(({ state: next }) => changes(state, next))) return false;
+    return ids.every((id) => {
       const now = local(state, id);
-      if (now.status !== "up") return true;
-      const part = now.timers.filter((timer) => (budgets[timeoutBudget(timer)] ?? 0) !== 0);
-      return part.every((timer) => isSame(fired(state, id, now, timer)));
+      return (
+        now.status !== "up" || !now.timers.filter(counts).some((timer) => changes(state, fired(state, id, now, timer)))
+      );
     });
-    return (
-      timers &&
-      transitions.every(({ action, state: next }) => aside.includes(action.split(" ")[0] ?? "") || isSame(next))
-    );
   };
+
+  /** Timers count whatever is left of their budgets. */
+  const isQuiescent = (state: State, transitions: readonly NaiveTransition<State>[]): boolean =>
+    state.timeLeft === null
+      ? rests(state, transitions, (timer) => (budgets[timeoutBudget(timer)] ?? 0) !== 0)
+      : doesOnlyTimePass(state);
+
+  const isOutOfBudget = (state: State, transitions: readonly NaiveTransition<State>[]): boolean =>
+    rests(state, transitions, (timer) => may(state, timeoutBudget(timer))) && heldBack(state).length > 0;
 
   const writes = (state: State, id: string, now: Up): NaiveTransition<State>[] => {
     // One flush writes the oldest step, and in a group commit also any number of those after it.
@@ -532,6 +538,7 @@ export function naiveCluster(
           ]
         : inTime(state),
     isQuiescent,
+    isOutOfBudget,
     heldBack,
     view: (state) => viewOf(ids, state),
     properties: { ...options, step: { ...options.step, ...overCluster(options.nodeSteps ?? {}) } },

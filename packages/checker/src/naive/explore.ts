@@ -35,6 +35,8 @@ export interface NaiveSystem<S, View> {
    * quiescent if every transition leads back to it.
    */
   isQuiescent?(state: S, transitions: readonly NaiveTransition<S>[]): boolean;
+  /** Whether something would happen by itself in `state`, but only if budgets of timers were not used up. By default, never. */
+  isOutOfBudget?(state: S, transitions: readonly NaiveTransition<S>[]): boolean;
   /** Steps that would be possible if the budgets of timers were not used up, each with its task if it has one. By default, nothing. */
   heldBack?(state: S): readonly (NaiveTask | undefined)[];
 }
@@ -49,6 +51,8 @@ export interface NaiveResult {
   readonly violatedAt: number | null;
   /** The number of expanded states that are quiescent, if any property is about them. */
   readonly quiescent: number;
+  /** The same for `NaiveSystem.isOutOfBudget`; absent if there are none. */
+  readonly outOfBudget?: number;
   /** Whether the constraint kept any state from being explored. */
   readonly isConstrained: boolean;
   /** The `sometimes` properties that were reached, in the spec's order. */
@@ -73,6 +77,7 @@ export function naiveExplore<S, View>(
   const actions: { [name: string]: number } = {};
   let generated = 0;
   let quiescentStates = 0;
+  let outOfBudget = 0;
   let isConstrained = false;
   let depth = 0;
   let level: S[] = [];
@@ -83,6 +88,7 @@ export function naiveExplore<S, View>(
     violated,
     violatedAt: violated === null ? null : violatedAt,
     quiescent: quiescentStates,
+    ...(outOfBudget === 0 ? {} : { outOfBudget }),
     isConstrained,
     reached: Object.keys(sometimes).filter((name) => reached.has(name)),
     actions,
@@ -127,6 +133,7 @@ export function naiveExplore<S, View>(
         if (violated !== null) return result(violated);
         if (visited.size >= maxStates) return result(null);
       }
+      if (asksOfQuiescent && system.isOutOfBudget?.(state, transitions) === true) outOfBudget++;
       if (!asksOfQuiescent || !isQuiescent(system, state, transitions)) continue;
       quiescentStates++;
       const broken = Object.entries(quiescent).find(([, holds]) => !holds(system.view(state)));

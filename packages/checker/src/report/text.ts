@@ -40,16 +40,17 @@ export function reportProperties(console: Console, result: RunResult): void {
     let where = "";
     if (verdict === "reached") where = stepsTo(trace?.length ?? 0);
     if (verdict === "holds" && kind === "quiescent") where = ` in ${plural(quiescent, "quiescent state")}`;
-    if (verdict === "holds" && isBounded === true) where = " in all runs that the model's bounds allow to go on";
+    else if (verdict === "holds" && isBounded === true) where = " in all runs that the model's bounds allow to go on";
     console.report(`  ${mark}  ${kind.padEnd(width)} ${name}: ${verdict}${where}`);
     if (valency !== undefined) for (const line of labelLines(valency)) console.report(`        ${line}`);
   }
   if (properties.some(({ keepsMessages }) => keepsMessages === true)) {
     console.report("  Not judged: runs in which a delivered message is needed again. See network.consumes.");
   }
-  const isBounded = properties.some((property) => property.verdict === "holds" && property.isBounded === true);
-  // With a constraint, that may be the reason.
-  if (!isBounded || isConstrained || timers.set.length === 0 || timers.lengths !== null) return;
+  // For a property of runs, a constraint may be the reason.
+  const isOfTimers = !isConstrained && timers.set.length > 0 && timers.lengths === null;
+  const bounded = properties.filter(({ isBounded }) => isBounded === true);
+  if (!bounded.some(({ kind, verdict }) => kind === "quiescent" || (verdict === "holds" && isOfTimers))) return;
   console.report(
     "  Not judged: runs that stop because a timer has used up its budget. With synchrony, timers fire on.",
   );

@@ -21,7 +21,7 @@ export function engineFindings(subject: Cluster | Model, bounds: Bounds = {}): N
   const explorer = new Explorer(system, bounds);
   // In slices, as `run` does.
   while (!explorer.done) explorer.advance(100);
-  const { ending } = explorer;
+  const { ending, outOfBudget } = explorer;
   if (ending?.type === "failed") throw ending.error;
   const violated = ending?.type === "violated" ? ending : null;
   const taken = explorer.actionCounts.filter((action) => action.taken > 0);
@@ -32,6 +32,7 @@ export function engineFindings(subject: Cluster | Model, bounds: Bounds = {}): N
     violated: violated?.name ?? null,
     violatedAt: violated?.path.length ?? null,
     quiescent: explorer.quiescent,
+    ...(outOfBudget === 0 ? {} : { outOfBudget }),
     isConstrained: explorer.isConstrained,
     reached: system.sometimes.map(({ name }) => name).filter((name) => explorer.reached.has(name)),
     actions: Object.fromEntries(taken.map((action) => [action.name, action.taken])),

@@ -86,7 +86,9 @@ function propertiesOf(
       const verdict = isWhole ? (isUnreached ? "unreached" : "holds") : "unknown";
       const isKept = verdict === "holds" && results.some(({ properties }) => properties[index]?.keepsMessages === true);
       const kept = isKept ? ({ keepsMessages: true } as const) : {};
-      return { name, kind, ...(isOfNode === undefined ? {} : { isOfNode }), verdict, trace: null, ...kept };
+      const isBounded = isWhole && results.some(({ properties }) => properties[index]?.isBounded === true);
+      const bounded = isBounded ? { isBounded } : {};
+      return { name, kind, ...(isOfNode === undefined ? {} : { isOfNode }), verdict, trace: null, ...kept, ...bounded };
     }
     const reached = results
       .map(({ properties }) => properties[index] as PropertyResult)
