@@ -55,6 +55,8 @@ export function compareReduced(subject: Cluster, statesMax: number, withSymmetry
     if (off.some((why) => why.includes("the trace is shorter")))
       throw new Error("it had found a violation for a while");
     if (full.quiescent > 0 !== explorer.quiescent > 0) throw new Error("only one search has found a quiescent state");
+    if (full.outOfBudget > 0 !== explorer.outOfBudget > 0)
+      throw new Error("only in one search do runs stop at a budget");
   }
   return {
     verdict: expected,
