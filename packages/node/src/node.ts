@@ -23,7 +23,7 @@ import { addressOf, withPorts } from "./config/urls.ts";
 import { askAt, RateLimitedLog, openPeers } from "./peers/index.ts";
 import type { PeerAddress, PeerLog, Peers, PeerStatus } from "./peers/index.ts";
 import { memoryShares } from "./memory.ts";
-import { ENCODED_PAGES, openMember } from "./open-member.ts";
+import { FEATURES, openMember } from "./open-member.ts";
 import type { MemberParts } from "./open-member.ts";
 import { loadProtocol, protocolNames } from "./protocols/load.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
@@ -273,7 +273,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     listen: options.listenPeerUrls.map(addressOf),
     tls: given.peerTls,
     introduction: admission,
-    features: [ENCODED_PAGES],
+    features: FEATURES,
     limits: { orderWaitMs: options.electionMs / 3 },
     onMessage: (from, message) => {
       if (admission.isAdmitted) member?.receive(from, message);

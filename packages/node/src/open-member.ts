@@ -26,7 +26,11 @@ import { version } from "./version.ts";
 
 const PENDING_MAX = 20_000;
 /** Announces to the others that this member reads the pages of a snapshot in encoded form. */
-export const ENCODED_PAGES = "encodedPages";
+const ENCODED_PAGES = "encodedPages";
+/** A member with this feature finishes a compaction that it finds unfinished in a snapshot. */
+const UNFINISHED_COMPACTIONS = "unfinishedCompactions";
+
+export const FEATURES: readonly string[] = [ENCODED_PAGES, UNFINISHED_COMPACTIONS];
 /** The share of a snapshot's commands that stay in the log, for members that lack a few. */
 const KEPT_SHARE = 0.05;
 
@@ -95,6 +99,7 @@ export function openMember<S extends Signature>(
           else dropped.noteUnsent(to);
         },
         readsEncodedPages: (of) => peers.hasFeature(of, ENCODED_PAGES),
+        finishesCompactions: (of) => peers.hadFeature(of, UNFINISHED_COMPACTIONS),
         lines: peers,
         forward,
         requestTimeoutMs,

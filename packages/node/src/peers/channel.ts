@@ -21,12 +21,7 @@ import { readFailure, readMessage, readNumbered } from "./handshake.ts";
 type State =
   | { readonly type: "idle" }
   | { readonly type: "connecting"; readonly dialled: Dialled; readonly url: string; readonly since: number }
-  | {
-      readonly type: "open";
-      readonly dialled: Dialled;
-      readonly since: number;
-      readonly features: readonly string[];
-    }
+  | { readonly type: "open"; readonly dialled: Dialled; readonly since: number }
   | { readonly type: "waiting"; readonly timer: NodeJS.Timeout; readonly error: PeerError }
   | { readonly type: "closed" };
 
@@ -47,6 +42,7 @@ export class Channel {
   /** Since when all attempts have failed while the other connection was open. */
   #failingSince: number | null = null;
   #isBypassed = false;
+  #features: readonly string[] = [];
   /** When an attempt last began early, since the peer had connected. */
   #peerUpAt = -Infinity;
   #isFlushDue = false;
@@ -90,9 +86,9 @@ export class Channel {
     return this.#state.type === "idle";
   }
 
-  /** Whether the other side is connected, and has announced this feature. */
-  hasFeature(feature: string): boolean {
-    return this.#state.type === "open" && this.#state.features.includes(feature);
+  /** Whether the other side has announced this feature on the latest connection, which may have ended. */
+  hadFeature(feature: string): boolean {
+    return this.#features.includes(feature);
   }
 
   get status(): Omit<PeerStatus, "peer"> {
@@ -283,7 +279,8 @@ export class Channel {
   }
 
   #onOpen(dialled: Dialled, url: string, features: readonly string[]): void {
-    this.#state = { type: "open", dialled, since: performance.now(), features };
+    this.#state = { type: "open", dialled, since: performance.now() };
+    this.#features = features;
     this.#failingSince = null;
     this.#isBypassed = false;
     this.#errors = [];

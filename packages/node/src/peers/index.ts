@@ -116,9 +116,12 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       const channels = peers.get(peer);
       if (channels === undefined) return false;
       const { prompt, bulk } = channels;
+      const has = (channel: Channel): boolean => channel.isOpen && channel.hadFeature(feature);
       // After a restart with an earlier version, the connection that still seems open may be that to the process before.
-      return prompt.hasFeature(feature) && (bulk.isIdle || bulk.isBypassed || bulk.hasFeature(feature));
+      return has(prompt) && (bulk.isIdle || bulk.isBypassed || has(bulk));
     },
+
+    hadFeature: (peer, feature) => peers.get(peer)?.prompt.hadFeature(feature) ?? false,
 
     async ask(to, question, timeoutMs) {
       if (isClosed) throw new PeerError("stopped", "these peers were closed");

@@ -50,6 +50,7 @@ test("a member knows the features of the others while they are connected, and ea
   await b.peers.close();
   await until(() => !isConnected(a, b));
   expect(a.peers.hasFeature(b.id, "pages")).toBe(false);
+  expect(["b", "c", "unknown"].map((id) => a.peers.hadFeature(nodeId(id), "pages"))).toEqual([true, false, false]);
 });
 
 test("a peer has a feature only if both connections say so, since a restart may have changed its version in between", async () => {

@@ -145,6 +145,8 @@ export type Peers = {
   receivingMs(): number;
   /** Whether a connected peer has announced this feature, on all its connections: see `PeersOptions`. */
   hasFeature(peer: NodeId, feature: string): boolean;
+  /** Whether a peer has announced it when it was last connected. */
+  hadFeature(peer: NodeId, feature: string): boolean;
   /** @throws PeerError (by rejection), or CodecError if the question is not plain data */
   ask(to: NodeId | { readonly urls: readonly string[] }, question: Plain, timeoutMs: number): Promise<Plain>;
   status(): readonly PeerStatus[];

@@ -14,6 +14,9 @@ import type { AddressedCommand, Replication } from "./replication-types.ts";
 /** Why a member has no space for more data. */
 export type Shortage = "quota" | "memory" | "index";
 
+/** A lack of space that may end by itself. */
+export type PassingShortage = "memory" | "compaction";
+
 /** A member's events, for logs and metrics. */
 export type MemberEvents = {
   onLeader(leader: MemberId | null, term: number): void;
@@ -30,8 +33,8 @@ export type MemberEvents = {
   onHung(isHung: boolean): void;
   /** This member raises the alarm NOSPACE, after which all members refuse writes. Optional, as above. */
   onSpaceAlarm?(shortage: Shortage): void;
-  /** This member begins to refuse writes for lack of memory, as yet without an alarm. Optional, as above. */
-  onMemoryShort?(): void;
+  /** This member has refused a write for lack of space, without an alarm. Optional, as above. */
+  onWriteRefused?(shortage: PassingShortage): void;
   /** A message had to wait: see `HeldMessages`. Optional, as above. */
   onMessageHeld?(): void;
   /** An input that no correct member of this version sends. */

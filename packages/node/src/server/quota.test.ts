@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { sweptOf } from "../store/compact.ts";
 import { sizeOf, storeMachine } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
@@ -121,9 +121,20 @@ test("a store that keys without values have filled has room once they are delete
   expect(alarm.refusalOf(write)).toBeNull();
 });
 
-test("each short lack of memory is logged once, and raises no alarm", async () => {
-  let [fullMs, warnings] = [0, 0];
-  const { alarm, waiting } = rig(1e9, { memoryFullMs: () => fullMs, events: { onMemoryShort: () => warnings++ } });
-  for (fullMs of [0, 1, 2, 0, 0, 1]) expect(await alarm.refusalOf(write)).toEqual(fullMs === 0 ? null : refused);
-  expect([warnings, waiting]).toEqual([2, []]);
+test("a short lack of memory is reported, and raises no alarm", async () => {
+  const onWriteRefused = vi.fn();
+  const { alarm, waiting } = rig(1e9, { memoryFullMs: () => 1, events: { onWriteRefused } });
+  expect(await alarm.refusalOf(write)).toEqual(refused);
+  expect([onWriteRefused.mock.calls, waiting]).toEqual([[["memory"]], []]);
+});
+
+test("a full store raises the alarm only after its compaction", async () => {
+  const onWriteRefused = vi.fn();
+  let store = after(write, write, { type: "compact", revision: 3 });
+  const { alarm, waiting } = rig(0, { store: () => store, events: { onWriteRefused } });
+  expect(await alarm.refusalOf(write)).toMatchObject({ error: "noSpace" });
+  expect([onWriteRefused.mock.calls, waiting]).toEqual([[["compaction"]], []]);
+  store = sweptOf(store);
+  void alarm.refusalOf(write);
+  expect(waiting).toMatchObject([{ command: raise }]);
 });

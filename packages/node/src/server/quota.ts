@@ -1,9 +1,9 @@
 /** Refuses writes that would bring the data to their maximum size, or when this process is running out of memory. */
 
 import { memoryShares } from "../memory.ts";
-import type { MemberEvents, Shortage } from "./member-options.ts";
+import type { MemberEvents, PassingShortage, Shortage } from "./member-options.ts";
 import { PendingBytes } from "./pending-bytes.ts";
-import { alarmsOf, indexSizeOf, sizeInUseOf, sizeOf } from "../store/index.ts";
+import { alarmsOf, indexSizeOf, isCompacting, sizeInUseOf, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { ClientCommand, MemberId, PutOp, StoreCommand, StoreOp, StoreResult } from "../store/types.ts";
 
@@ -51,7 +51,7 @@ export type SpaceAlarmOptions = {
   readonly memberId: MemberId;
   readonly store: () => StoreState;
   readonly propose: (command: StoreCommand) => Promise<StoreResult>;
-  readonly events: Pick<MemberEvents, "onSpaceAlarm" | "onMemoryShort">;
+  readonly events: Pick<MemberEvents, "onSpaceAlarm" | "onWriteRefused">;
 };
 
 /**
@@ -67,7 +67,6 @@ export class SpaceAlarm {
   #size = 0;
   #changedBytes = 0;
   readonly #pendingKeys: PendingBytes;
-  #wasMemoryShort = false;
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
@@ -84,9 +83,7 @@ export class SpaceAlarm {
     if (sizeInUseOf(store()) + bytesIn(command, ofData) >= quotaBytes) return this.#refuse("quota");
     if (this.#isIndexFull()) return this.#refuse("index");
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
-    if (fullMs > 0 && !this.#wasMemoryShort) this.#options.events.onMemoryShort?.();
-    this.#wasMemoryShort = fullMs > 0;
-    return fullMs === 0 ? null : Promise.resolve({ revision: store().revision, ok: false, error: "noSpace" });
+    return fullMs === 0 ? null : Promise.resolve(this.#refuseForNow("memory"));
   }
 
   /** Proposes a command by `propose`. @throws MemberError (by rejection) `tooManyRequests` if too many long keys are on their way */
@@ -107,11 +104,17 @@ export class SpaceAlarm {
     return false;
   }
 
-  /** The answer to a refused write, once the alarm is raised. */
+  #refuseForNow(reason: PassingShortage): StoreResult {
+    this.#options.events.onWriteRefused?.(reason);
+    return { revision: this.#options.store().revision, ok: false, error: "noSpace" };
+  }
+
+  /** The answer to a refused write, once the alarm is raised. There is no alarm while a compaction may still make room. */
   async #refuse(shortage: Shortage): Promise<StoreResult> {
     const { memberId, store, propose } = this.#options;
     const isRaised = alarmsOf(store()).some(({ member, alarm }) => member === memberId && alarm === "noSpace");
     if (isRaised) return { revision: store().revision, ok: false, error: "noSpace" };
+    if (shortage !== "memory" && isCompacting(store())) return this.#refuseForNow("compaction");
     if (this.#raising === null) {
       this.#options.events.onSpaceAlarm?.(shortage);
       this.#raising = propose({ type: "alarmRaise", member: memberId, alarm: "noSpace" }).finally(() => {

@@ -34,6 +34,8 @@ export type ReplicationOptions<S extends Signature> = {
   readonly send: (to: NodeId, message: S["message"]) => void;
   /** Whether that member reads pages of a snapshot in encoded form. Earlier versions don't. */
   readonly readsEncodedPages: (of: NodeId) => boolean;
+  /** Whether that member is known to finish the compaction in a snapshot. Earlier versions would keep what it has hidden. */
+  readonly finishesCompactions: (of: NodeId) => boolean;
   readonly lines: Lines;
   readonly forward: (
     leader: NodeId,

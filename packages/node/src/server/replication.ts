@@ -389,7 +389,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   async stored(): Promise<{ readonly store: StoreState; readonly applied: number }> {
-    const { state, applied } = await this.#applier.tidied(({ machine: store }) => canBeSaved(store));
+    const { state, applied } = await this.#applier.tidied(({ machine: store }) => this.#maySave(store));
     const store = state.machine;
     await this.#options.storage.storeChunks(pagesOf(store));
     return { store, applied };
@@ -543,7 +543,14 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const followers = this.followers();
     this.#cutIfDue(followers);
     if (isSwept(this.store)) this.#saver.saveIfDue(() => this.#checkpoint(), followers, diskSizeOf(this.store));
-    else if (canBeSaved(this.store)) this.#saver.saveIfLogNeeds(() => this.#checkpoint());
+    else if (this.#maySave(this.store)) this.#saver.saveIfLogNeeds(() => this.#checkpoint());
+  }
+
+  /** Whether a store with work left may be saved. Any member may get that snapshot later. */
+  #maySave(store: StoreState): boolean {
+    const { setup, finishesCompactions } = this.#options;
+    const { voters, learners } = this.#view;
+    return canBeSaved(store) && [...voters, ...learners].every((of) => of === setup.self || finishesCompactions(of));
   }
 
   #cutIfDue(followers: readonly Follower[] | null): void {

@@ -29,7 +29,7 @@ const compact = { type: "compact", revision: written.revision } as const;
 const unswept = run(written, compact).state;
 const other = nodeId("00000000000000b2");
 
-function memberWith(state: StoreState, voters = [self]) {
+function memberWith(state: StoreState, voters = [self], areOthersNew = true) {
   const saved: StoreState[] = [];
   let durable = raftRunnable.restored(storeMachine.toChunks(state), 1, voters);
   const clock = new BusyClock();
@@ -38,6 +38,7 @@ function memberWith(state: StoreState, voters = [self]) {
     setup: { ...setup, voters, electionMs: 1e9 },
     durable,
     commandsMax: 1_000,
+    finishesCompactions: () => areOthersNew,
     save: async ({ chunks }) => void saved.push(once.fromChunks(chunks).machine),
     write: async (next) => void (durable = next),
   });
@@ -62,6 +63,19 @@ test("the log is cut in the meantime if it is full", async () => {
   await member.propose({ ...put("large"), value: "v".repeat(1_000_000) });
   await turn();
   expect([isSwept(member.store), saved.map(isSwept), cutAt()]).toEqual([false, [false], member.applied]);
+});
+
+test.each([
+  ["is saved if the others would finish it", true],
+  ["is not saved while one of them may be of an earlier version", false],
+])("it %s", async (_, areOthersNew) => {
+  const { member, saved } = memberWith(written, [self], areOthersNew);
+  await member.propose(put("first"));
+  member.changeMembership([self], [other]);
+  await member.propose(compact);
+  await member.propose({ ...put("large"), value: "v".repeat(1_000_000) });
+  const { store } = await member.stored();
+  expect([...saved, store].map(isSwept)).toEqual([!areOthersNew, !areOthersNew]);
 });
 
 test("a backup waits for a large deletion, but not for the compaction", async () => {

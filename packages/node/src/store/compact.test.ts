@@ -139,11 +139,9 @@ describe("a large compaction", () => {
   });
 
   test("removes what an earlier release has left of such a snapshot", () => {
-    const compacted = (state: StoreState, revision: number) => sweptOf(run(state, { type: "compact", revision }).state);
     const misread = { ...written(storeMachine.initial, 1_000, () => 0), compacted: 800, swept: 800 };
-    const upgraded = compacted(misread, 900);
-    expect(upgraded.history.count).toBeGreaterThan(800);
-    expect(compacted(upgraded, 1_001).history.count).toBe(0);
+    const upgraded = written(misread, 1_000, (at) => at + 1);
+    expect(sweptOf(run(upgraded, { type: "compact", revision: 1_900 }).state).history.count).toBe(0);
   });
 
   test("of neighbours does not read the rest of the history", () => {

@@ -46,8 +46,13 @@ export class Sweeper {
 }
 
 /** Whether nothing is left to do. */
-export function isSwept({ swept, compacted, deletions }: StoreState): boolean {
-  return swept === compacted && deletions.length === 0;
+export function isSwept(state: StoreState): boolean {
+  return !isCompacting(state) && state.deletions.length === 0;
+}
+
+/** Whether hidden versions may be left. */
+export function isCompacting({ swept, compacted }: StoreState): boolean {
+  return swept !== compacted;
 }
 
 /** `swept` for a snapshot. The last step of a sweep drops the earlier changes, so they show where an unfinished one has begun. */
@@ -74,11 +79,12 @@ type Sweep<T = StoreState> = Generator<StoreState, T, StoreState>;
 
 function* sweep(first: StoreState): Sweep {
   const { compacted } = first;
-  // Each past version has a change, unless an earlier release has taken a snapshot's unfinished compaction for finished.
-  const lacksChanges = first.history.count > first.changes.count;
-  const state = yield* lacksChanges ? removeBySearch(first, compacted) : removeByChanges(first);
-  const changes = dropBefore(byRevision, state.changes, { revision: compacted, sub: 0 });
-  return { ...state, changes, swept: compacted };
+  const firstKept: ChangeKey = { revision: compacted, sub: 0 };
+  let state = yield* removeByChanges(first);
+  // Each version that is left has a kept change, unless an earlier release has taken a snapshot's unfinished compaction for finished.
+  const kept = state.changes.count - rank(byRevision, state.changes, firstKept);
+  if (state.history.count > kept) state = yield* removeBySearch(state, compacted);
+  return { ...state, changes: dropBefore(byRevision, state.changes, firstKept), swept: compacted };
 }
 
 /**

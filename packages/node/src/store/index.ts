@@ -1,7 +1,7 @@
 /** The replicated key-value store: etcd's data model as a deterministic state machine over immutable values. */
 
 export { TXN_NESTING_MAX } from "./commands.ts";
-export { isSwept, pilesUp, Sweeper } from "./compact.ts";
+export { isCompacting, isSwept, pilesUp, Sweeper } from "./compact.ts";
 export { eventsSince } from "./events.ts";
 export type { Events } from "./events.ts";
 export { hashKv, hashKvInSlices } from "./hash.ts";

@@ -1,7 +1,7 @@
 /** Counts and logs a member's events. */
 
 import { errorText } from "@quorate/core/words";
-import type { MemberEvents, Shortage } from "../server/member-options.ts";
+import type { MemberEvents, PassingShortage, Shortage } from "../server/member-options.ts";
 import type { NodeLog } from "./log.ts";
 import type { MemberMetrics } from "./metrics.ts";
 
@@ -13,7 +13,15 @@ const SHORTAGES: { readonly [shortage in Shortage]: string } = {
     "the keys are so long that their index has used up its share of Node's heap; delete some and compact, or raise --max-old-space-size",
 };
 
+const PASSING_SHORTAGES: { readonly [shortage in PassingShortage]: string } = {
+  memory: "Node's heap is nearly full; if that happens often, raise --max-old-space-size",
+  compaction: "there is no space, but a compaction is still removing old versions",
+};
+
+const REFUSALS_LOGGED_EVERY_MS = 60_000;
+
 export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents {
+  let refusalLoggedAt = -Infinity;
   return {
     onLeader(leader, term) {
       metrics.onLeader(leader, term);
@@ -54,11 +62,10 @@ export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents
         "the cluster refuses writes until there is space and an operator has cleared the alarm NOSPACE",
       );
     },
-    onMemoryShort() {
-      log.warn(
-        {},
-        "this member refuses writes while Node's heap is nearly full; if that recurs, raise --max-old-space-size",
-      );
+    onWriteRefused(shortage) {
+      if (performance.now() - refusalLoggedAt < REFUSALS_LOGGED_EVERY_MS) return;
+      refusalLoggedAt = performance.now();
+      log.warn({ reason: PASSING_SHORTAGES[shortage] }, "this member refuses writes for the moment");
     },
     onMessageHeld: () => {
       metrics.onMessageHeld();

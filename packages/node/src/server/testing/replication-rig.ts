@@ -40,7 +40,15 @@ export const CHANGED_BYTES = 1_000_000;
 
 const done = (): Promise<void> => Promise.resolve();
 
-type Idle = "storage" | "readsEncodedPages" | "lines" | "forward" | "requestTimeoutMs" | "pendingMax" | "random";
+type Idle =
+  | "storage"
+  | "readsEncodedPages"
+  | "finishesCompactions"
+  | "lines"
+  | "forward"
+  | "requestTimeoutMs"
+  | "pendingMax"
+  | "random";
 
 /** The options of a store that records nothing, forwards nothing, and has a new disk that does nothing. */
 export const IDLE: Pick<ReplicationOptions<Raft>, Idle> & { readonly observer: null; readonly spans: null } = {
@@ -54,6 +62,7 @@ export const IDLE: Pick<ReplicationOptions<Raft>, Idle> & { readonly observer: n
     room: () => null,
   },
   readsEncodedPages: () => true,
+  finishesCompactions: () => true,
   lines: { arrived: done, receivingMs: () => 0 },
   forward: () => Promise.resolve({ type: "unsent" }),
   requestTimeoutMs: 1_000_000,
@@ -75,6 +84,7 @@ type Given = {
   readonly storeChunks?: () => Promise<void>;
   readonly write?: (durable: Raft["durable"], committed: number) => Promise<void>;
   readonly send?: (to: NodeId, message: Raft["message"]) => void;
+  readonly finishesCompactions?: () => boolean;
   readonly onRefused?: (refusal: unknown) => void;
   readonly onApplied?: () => void;
 };
@@ -90,6 +100,7 @@ export function open({
   storeChunks = done,
   write = done,
   send = nothing,
+  finishesCompactions = () => true,
   onRefused = nothing,
   onApplied = nothing,
 }: Given): ReplicatedStore<Raft> {
@@ -103,6 +114,7 @@ export function open({
     write,
     storage: { ...IDLE.storage, committed, checkpoint, save, storeChunks },
     send,
+    finishesCompactions,
     compaction: { commands: commandsMax, bytes: 1_000_000, kept: 0.1, changedBytes: CHANGED_BYTES },
     clock,
     listener: { ...QUIET_LISTENER, onRefused, onApplied },
