@@ -31,6 +31,7 @@ const ENCODED_PAGES = "encodedPages";
 const UNFINISHED_COMPACTIONS = "unfinishedCompactions";
 
 export const FEATURES: readonly string[] = [ENCODED_PAGES, UNFINISHED_COMPACTIONS];
+
 /** The share of a snapshot's commands that stay in the log, for members that lack a few. */
 const KEPT_SHARE = 0.05;
 
