@@ -22,6 +22,7 @@ import type { RunResult } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { counting, countingCluster } from "../testing/counting.ts";
 import { assertUntilEnough } from "../testing/enough.ts";
+import { greeters } from "../testing/greeting.ts";
 import { MISSPELT, misspeltCounter } from "../testing/misspelt.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
@@ -80,6 +81,14 @@ function agrees(subject: Cluster | Model, states: number): boolean {
   expect(foundBy(inPieces(subject, states))).toEqual(foundBy(inOne(subject)));
   return true;
 }
+
+test("a resumed search still knows the states in which runs stop at a timer's budget", () => {
+  const options = { timeouts: 2, faults: { crashStop: 1 }, quiescent: { counted: () => true } };
+  const subject = greeters({ insists: true }, options);
+  const { outOfBudget } = inOne(subject);
+  expect(outOfBudget).toBeGreaterThan(0);
+  expect(inPieces(subject, 2).outOfBudget).toBe(outOfBudget);
+});
 
 /** In one piece, the first levels are whole. */
 const fewStates = fc.integer({ min: 8, max: 60 });

@@ -415,7 +415,7 @@ export function naiveCluster(
         .map((timer) => owed("timeout", `${id} ${timer}`));
     });
 
-  /** Whether, without a fault, only timeouts change anything from now on, and they only the time left on timers. */
+  /** Whether timeouts change only the clocks from now on, and other steps change nothing. Faults don't count. */
   const doesOnlyTimePass = (state: State): boolean => {
     const ahead = new Map([[encode(state), state]]);
     for (const then of ahead.values()) {

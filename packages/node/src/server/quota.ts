@@ -109,7 +109,7 @@ export class SpaceAlarm {
     return { revision: this.#options.store().revision, ok: false, error: "noSpace" };
   }
 
-  /** The answer to a refused write, once the alarm is raised. There is no alarm while a compaction may still make room. */
+  /** The answer to a refused write, once the alarm is raised. It is not raised while a compaction may still free space. */
   async #refuse(shortage: Shortage): Promise<StoreResult> {
     const { memberId, store, propose } = this.#options;
     const isRaised = alarmsOf(store()).some(({ member, alarm }) => member === memberId && alarm === "noSpace");

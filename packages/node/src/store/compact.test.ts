@@ -144,6 +144,16 @@ describe("a large compaction", () => {
     expect(sweptOf(run(upgraded, { type: "compact", revision: 1_900 }).state).history.count).toBe(0);
   });
 
+  test("is given up for a snapshot from another member, also if the next compaction follows at once", () => {
+    const sweeper = new Sweeper();
+    const full = written(storeMachine.initial, 1_000, () => 0);
+    sweeper.step(run(full, { type: "compact", revision: 800 }).state);
+    const received = sweptOf(run(full, { type: "compact", revision: 900 }).state);
+    let { state } = run(received, { type: "compact", revision: 1_000 });
+    while (state.swept === 900) state = sweeper.step(state) ?? expect.unreachable();
+    expect(state.swept).toBe(1_000);
+  });
+
   test("of neighbours does not read the rest of the history", () => {
     const neighbours = written(storeMachine.initial, 5_000, () => 0);
     const more = written(neighbours, 30_000, () => 1);

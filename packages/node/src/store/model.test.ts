@@ -152,7 +152,9 @@ test("a snapshot contains the whole store, and the restored store has the same s
     const { state } = run(before);
     const chunks = storeMachine.toChunks(state).map(contentOf);
     const copy = storeMachine.fromChunks(JSON.parse(JSON.stringify(chunks)));
-    expect(sweptOf(copy)).toEqual(sweptOf(state));
+    const swept = sweptOf(state);
+    expect(sweptOf(copy)).toEqual(swept);
+    expect(storeMachine.fromChunks(storeMachine.toChunks(swept).map(contentOf))).toEqual(swept);
     expect(storeMachine.toChunks(copy).map(contentOf)).toEqual(chunks);
     const resume = (from: StoreState): StoreState =>
       after.reduce((last, command, index) => storeMachine.apply(last, command, index).state, from);

@@ -15,7 +15,7 @@ const SHORTAGES: { readonly [shortage in Shortage]: string } = {
 
 const PASSING_SHORTAGES: { readonly [shortage in PassingShortage]: string } = {
   memory: "Node's heap is nearly full; if that happens often, raise --max-old-space-size",
-  compaction: "there is no space, but a compaction is still removing old versions",
+  compaction: "the store is full, but a compaction is still removing old versions",
 };
 
 const REFUSALS_LOGGED_EVERY_MS = 60_000;
