@@ -42,3 +42,18 @@ test.each([
     expect(transactions.at(-1)).toEqual(expected);
   }),
 );
+
+test("the database also gets each key once when a journal ends, or a write is too large for it", () =>
+  inFolder(async (directory) => {
+    const { journaled, transactions } = await recorded(directory);
+    await journaled.commit([put(1, "long".repeat(50_000)), put(2, "kept")]);
+    await journaled.commit([remove(1)]);
+    await journaled.endEarly();
+    await journaled.commit([put(3, "first"), put(4, "kept")]);
+    await journaled.commit([put(5, "large".repeat(200_000)), put(3, "second"), remove(5)]);
+    await journaled.close();
+    expect(transactions.slice(-2)).toEqual([
+      [remove(1), put(2, "kept")],
+      [put(3, "second"), put(4, "kept"), remove(5)],
+    ]);
+  }));

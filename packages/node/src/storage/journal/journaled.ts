@@ -12,6 +12,7 @@ import { systemError } from "../error.ts";
 import type { Database, Operation } from "../database.ts";
 import { JOURNAL_KEY, seal, SNAPSHOT_KEY } from "../record.ts";
 import { createFiles, flushAll, JournalFile, SECTORS } from "./files.ts";
+import { LastOperations } from "./last-operations.ts";
 import { BEGIN_MARK, encodedBytes, encodeOperations, END_MARK } from "./operations.ts";
 import type { Journals } from "./read.ts";
 import { sealEntry, sectorsFor } from "./sectors.ts";
@@ -25,18 +26,24 @@ const ENTRY_SECTORS_MAX = SECTORS / 4;
 const LIST_SECTORS_MAX = SECTORS / 2;
 /** A start reads a journal with fewer sectors so quickly that ending it early is not worth a transaction. */
 const EARLY_SECTORS_MIN = SECTORS / 16;
+const ROOM_BYTES = 256 * 1024;
 
 export class JournaledDatabase implements Database {
   readonly #directory: string;
   readonly #database: Database;
   /** For journals with even numbers, and with odd ones. */
   readonly #files: readonly [JournalFile, JournalFile];
+  /** The memory for the sectors of one write after the other. */
+  readonly #room = Buffer.allocUnsafeSlow(ROOM_BYTES);
   #number: number;
   #entries = 0;
   /** The place at which the next entry begins. */
   #place = 0;
-  /** Operations that are only in the journal, and not yet being transferred to the database, in order. */
-  #pending: Operation[] = [];
+  /**
+   * The entries that are only in the journal, and not yet being transferred to the database, in order. They stay encoded, since the
+   * garbage collector would have to copy and mark several objects for each operation.
+   */
+  #pending: Buffer[] = [];
   #transfer: Promise<void> = Promise.resolve();
   /** Why nothing is written any more. */
   #failure: { readonly error: unknown } | null = null;
@@ -72,7 +79,7 @@ export class JournaledDatabase implements Database {
     const files = openFiles(directory, sync, journals === null);
     const journaled = new JournaledDatabase(directory, database, number, files);
     try {
-      if (operations.length > 0 || number !== journals?.number) await journaled.#give(operations);
+      if (operations.length > 0 || number !== journals?.number) await journaled.#give(lastOfEachKey(operations));
     } catch (error) {
       for (const file of files) file.close();
       throw error;
@@ -89,8 +96,9 @@ export class JournaledDatabase implements Database {
       if (isLarge(sectors, operations)) return await this.#commitAtOnce(operations);
       // There must be room for the journal's end mark.
       if (this.#place + sectors >= SECTORS) await this.#turn();
-      await this.#append(encodeOperations(operations));
-      this.#keep(operations);
+      const entry = encodeOperations(operations);
+      await this.#append(entry);
+      this.#pending.push(entry);
     } catch (error) {
       throw this.#told(error);
     }
@@ -128,7 +136,7 @@ export class JournaledDatabase implements Database {
       await this.#transfer;
       if (!this.#isTold) this.#demandSound();
       if (this.#failure !== null) return;
-      if (this.#pending.length > 0) await this.#give([...this.#begin(this.#number + 1), ...last]);
+      if (this.#pending.length > 0) await this.#give(lastOfEachKey([...this.#beginNext(), ...last]));
       else if (last.length > 0) await this.#database.commit(last);
     } finally {
       for (const file of this.#files) file.close();
@@ -138,7 +146,7 @@ export class JournaledDatabase implements Database {
 
   async #append(held: Buffer): Promise<void> {
     const place = this.#place;
-    const sectors = sealEntry(this.#number, place, this.#entries + 1, held);
+    const sectors = sealEntry(this.#number, place, this.#entries + 1, held, this.#room);
     try {
       await this.#files[this.#number % 2 === 0 ? 0 : 1].write(sectors, place);
     } catch (error) {
@@ -148,18 +156,11 @@ export class JournaledDatabase implements Database {
     this.#place = place + sectorsFor(held.length);
   }
 
-  /** Most commits end with the same record. Only its last version has to reach the database. */
-  #keep(operations: readonly Operation[]): void {
-    const [before, last] = [this.#pending.at(-1), operations.at(-1)];
-    if (before !== undefined && last?.key.equals(before.key) === true) this.#pending.pop();
-    for (const operation of operations) this.#pending.push(operation);
-  }
-
   /** Ends the journal and begins the next one, once the database contains the data in the other file. */
   async #turn(): Promise<void> {
     await this.#transferred();
     await this.#append(END_MARK);
-    const full = this.#begin(this.#number + 1);
+    const full = this.#beginNext();
     this.#transfer = this.#give(full).catch((error: unknown) => {
       this.#failure ??= { error };
     });
@@ -171,8 +172,7 @@ export class JournaledDatabase implements Database {
    */
   async #commitAtOnce(operations: readonly Operation[]): Promise<void> {
     await this.#transferred();
-    this.#keep(operations);
-    await this.#give(this.#begin(this.#number + 1));
+    await this.#give(lastOfEachKey([...this.#beginNext(), ...operations]));
     await this.#append(BEGIN_MARK);
   }
 
@@ -193,18 +193,20 @@ export class JournaledDatabase implements Database {
     if (this.#failure !== null) throw this.#failure.error;
   }
 
-  /** Begins another journal, and returns the pending operations. */
-  #begin(number: number): readonly Operation[] {
-    const operations = this.#pending;
+  /** Begins the next journal, and returns the last pending operation on each key. */
+  #beginNext(): readonly Operation[] {
+    const last = new LastOperations();
+    for (const entry of this.#pending) last.add(entry);
     this.#pending = [];
-    this.#number = number;
+    this.#number += 1;
     this.#entries = 0;
     this.#place = 0;
-    return operations;
+    return last.all();
   }
 
+  /** Needs at most one operation for each key, see `lastOfEachKey`. */
   #give(operations: readonly Operation[]): Promise<void> {
-    return this.#database.commit(lastOfEachKey([...operations, this.#valid(this.#number)]));
+    return this.#database.commit([...operations, this.#valid(this.#number)]);
   }
 
   /** Records that the data of the journals before `number` are in the database. */

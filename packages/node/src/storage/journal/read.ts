@@ -3,7 +3,8 @@
 import { corrupt, StorageError, systemError } from "../error.ts";
 import type { Operation } from "../database.ts";
 import { journalFile, readBlocks, readIfThere } from "./files.ts";
-import { BEGIN_MARK, END_MARK, findOperations, operationAt } from "./operations.ts";
+import { LastOperations } from "./last-operations.ts";
+import { BEGIN_MARK, END_MARK } from "./operations.ts";
 import { holdsJournal, JournalFault, readJournal } from "./sectors.ts";
 
 export type Journals = {
@@ -21,18 +22,14 @@ export type Journals = {
  * @throws StorageError `corrupt`, which names the file and its error
  */
 export function readJournals(directory: string, number: number): Journals {
-  const latest = new Map<string, Place>();
+  const latest = new LastOperations();
   const first = readOne(directory, number, latest);
   const second = readOne(directory, number + 1, latest);
   if (!first.isContinued && second.isTouched) {
     const found = `journal ${number} has no end mark, but journal ${number + 1} has data`;
     throw corrupt(directory, `${found}: one of the journals or the database was restored from a copy`);
   }
-  // A key has one character for each byte, so it sorts as the bytes do.
-  const operations = [...latest.keys()].sort().map((key) => {
-    const { entry, at } = latest.get(key) as Place;
-    return operationAt(entry, at);
-  });
+  const operations = latest.byKey();
   if (first.isContinued) return { number, next: number + 2, operations };
   return { number, next: first.isTouched ? number + 1 : number, operations };
 }
@@ -57,14 +54,11 @@ export function demandNoJournals(directory: string): void {
   }
 }
 
-/** The position of an operation in a journal's entry. */
-type Place = { readonly entry: Buffer; readonly at: number };
-
-/** Adds the last operation on each key to `latest`. Most operations are replaced by later ones, so the others are not decoded. */
+/** Adds the journal's entries to `latest`. */
 function readOne(
   directory: string,
   number: number,
-  latest: Map<string, Place>,
+  latest: LastOperations,
 ): { readonly isContinued: boolean; readonly isTouched: boolean } {
   try {
     const { entries, isTouched } = readJournal(readBlocks(directory, number), number);
@@ -73,7 +67,7 @@ function readOne(
       if (isContinued) throw new JournalFault(`has entry ${place + 1} after the end of journal ${number}`);
       isContinued = entry.equals(END_MARK);
       if (isContinued || entry.equals(BEGIN_MARK)) continue;
-      if (!findOperations(entry, (key, at) => latest.set(key, { entry, at })))
+      if (!latest.add(entry))
         throw new JournalFault(`has entry ${place + 1} of journal ${number}, which can't be decoded`);
     }
     return { isContinued, isTouched };

@@ -154,3 +154,12 @@ test("an interrupted write is left out although whole blocks before its last sec
   blankSectors(SECTORS).copy(file, from, from, before);
   expect(readJournal(file, number).entries).toStrictEqual([first]);
 });
+
+test("sectors are the same in memory that was used before, and if that is too small", () => {
+  fc.assert(
+    fc.property(entry, (held) => {
+      const room = Buffer.alloc(2 * SECTOR_BYTES, "x");
+      expect(sealEntry(1, 2, 3, held, room)).toEqual(sealEntry(1, 2, 3, held, Buffer.alloc(SECTORS * SECTOR_BYTES)));
+    }),
+  );
+});

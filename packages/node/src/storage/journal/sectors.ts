@@ -22,11 +22,13 @@ export function sectorsFor(bytes: number): number {
   return Math.max(1, Math.ceil(bytes / HELD_BYTES));
 }
 
-/** The sectors of the entry `entry` of the journal `number`. The first one is written at `place`. */
-export function sealEntry(number: number, place: number, entry: number, held: Buffer): Buffer {
+/** The sectors of the entry `entry` of the journal `number`. The first one is written at `place`. They use the memory of `room` if they fit. */
+export function sealEntry(number: number, place: number, entry: number, held: Buffer, room?: Buffer): Buffer {
   const count = sectorsFor(held.length);
-  // Unlike `Buffer.alloc`, this takes a short entry's memory from Node's pool.
-  const sectors = Buffer.allocUnsafe(count * SECTOR_BYTES).fill(0);
+  const bytes = count * SECTOR_BYTES;
+  const sectors = room !== undefined && bytes <= room.length ? room.subarray(0, bytes) : Buffer.allocUnsafe(bytes);
+  // The others are full.
+  sectors.fill(0, bytes - SECTOR_BYTES);
   const view = viewOf(sectors);
   for (let index = 0; index < count; index++) {
     const at = index * SECTOR_BYTES;
