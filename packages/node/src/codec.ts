@@ -37,16 +37,18 @@ const SCRATCH_BYTES = 64 * 1024;
 const SCRATCH_KEPT_BYTES = 4 * 1024 * 1024;
 /** From this number of code units on, the built-in copy is faster than a loop. */
 const LOOP_MAX = 24;
+const WIDE = /[^\0-\xff]/;
 
 let scratch: Buffer = Buffer.alloc(SCRATCH_BYTES);
 let end = 0;
 let values = 0;
 
-/** A field's name, with its number in the latest value that has it. */
-type Name = { call: number; number: number };
+/** A field's name, with its number in the latest value that has it, and the name that followed it last time. */
+type Name = { readonly field: string; call: number; number: number; next: Name | null };
 /** Names of all values: most have the same few, and a new map for each value would take longer than writing it. */
 const names = new Map<string, Name>();
 const NAMES_KEPT_MAX = 10_000;
+let lastName: Name | null = null;
 /** The number of calls of `encode`, and of names in the present one so far. */
 let call = 0;
 let nameCount = 0;
@@ -132,7 +134,9 @@ function begin(): void {
   values = 0;
   call += 1;
   nameCount = 0;
-  if (names.size > NAMES_KEPT_MAX) names.clear();
+  if (names.size <= NAMES_KEPT_MAX) return;
+  names.clear();
+  lastName = null;
 }
 
 function written(): Buffer {
@@ -152,29 +156,16 @@ function writeValue(value: Plain, depth: number): void {
   makeRoom(16);
   values += 1;
   if (values > VALUES_MAX) throw new CodecError(`The value has more than ${VALUES_MAX} parts.`);
-  switch (typeof value) {
-    case "string":
-      writeString(value);
-      return;
-    case "number":
-      writeNumber(value);
-      return;
-    case "boolean":
-      scratch[end++] = value ? TAG.true : TAG.false;
-      return;
-    case "object":
-      if (value === null) scratch[end++] = TAG.null;
-      else if (value instanceof Uint8Array) writeBytes(value);
-      else if (depth === DEPTH_MAX) throw new CodecError(`The value is nested more than ${DEPTH_MAX} deep.`);
-      else if (isList(value)) writeArray(value, depth);
-      else writeRecord(value, depth);
-      return;
-    case "undefined":
-    case "function":
-    case "symbol":
-    case "bigint":
-      throw new CodecError(`${typeof value} is not plain data.`);
-  }
+  // A `switch` would make V8 look up the type's name.
+  if (typeof value === "string") writeString(value);
+  else if (typeof value === "number") writeNumber(value);
+  else if (typeof value === "boolean") scratch[end++] = value ? TAG.true : TAG.false;
+  else if (typeof value !== "object") throw new CodecError(`${typeof value} is not plain data.`);
+  else if (value === null) scratch[end++] = TAG.null;
+  else if (value instanceof Uint8Array) writeBytes(value);
+  else if (depth === DEPTH_MAX) throw new CodecError(`The value is nested more than ${DEPTH_MAX} deep.`);
+  else if (isList(value)) writeArray(value, depth);
+  else writeRecord(value, depth);
 }
 
 function writeArray(items: readonly Plain[], depth: number): void {
@@ -188,10 +179,13 @@ function writeRecord(record: { readonly [field: string]: Plain }, depth: number)
   if (prototype !== Object.prototype && prototype !== null) {
     throw new CodecError(`An instance of ${record.constructor.name} is not plain data.`);
   }
-  const fields = Object.keys(record);
+  // Only in this form does V8 go through the fields without a list of them, and without a search for each.
+  let count = 0;
+  for (const field in record) if (Object.prototype.hasOwnProperty.call(record, field)) count += 1;
   scratch[end++] = TAG.record;
-  writeLength(fields.length);
-  for (const field of fields) {
+  writeLength(count);
+  for (const field in record) {
+    if (!Object.prototype.hasOwnProperty.call(record, field)) continue;
     const value = record[field];
     if (value === undefined) throw new CodecError(`The field ${field} is undefined, which is not plain data.`);
     const name = nameOf(field);
@@ -207,10 +201,14 @@ function writeRecord(record: { readonly [field: string]: Plain }, depth: number)
   }
 }
 
+/** Names mostly come in the same order as before, which saves the search. */
 function nameOf(field: string): Name {
+  const likely = lastName?.next ?? null;
+  if (likely !== null && likely.field === field) return (lastName = likely);
   let name = names.get(field);
-  if (name === undefined) names.set(field, (name = { call: 0, number: 0 }));
-  return name;
+  if (name === undefined) names.set(field, (name = { field, call: 0, number: 0, next: null }));
+  if (lastName !== null) lastName.next = name;
+  return (lastName = name);
 }
 
 function numberName(name: Name): void {
@@ -250,18 +248,16 @@ function writeBytes(bytes: Uint8Array): void {
 function writeString(text: string): void {
   makeRoom(16 + 2 * text.length);
   if (text.length <= LOOP_MAX) {
-    const start = end;
-    scratch[end++] = SHORT_STRING + text.length;
+    const bytes = scratch;
+    const from = end + 1;
     for (let i = 0; i < text.length; i++) {
       const unit = text.charCodeAt(i);
-      if (unit > 0xff) {
-        end = start;
-        writeWide(text);
-        return;
-      }
-      scratch[end++] = unit;
+      if (unit > 0xff) return writeWide(text);
+      bytes[from + i] = unit;
     }
-  } else if (/[^\0-\xff]/.test(text)) {
+    bytes[end] = SHORT_STRING + text.length;
+    end = from + text.length;
+  } else if (WIDE.test(text)) {
     writeWide(text);
   } else {
     if (text.length <= SMALL_MAX) {

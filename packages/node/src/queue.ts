@@ -27,6 +27,6 @@ export class Queue<T extends object> {
   }
 
   clear(): void {
-    [this.#items, this.#start] = [[], 0];
+    if (!this.isEmpty) [this.#items, this.#start] = [[], 0];
   }
 }

@@ -11,6 +11,7 @@ import { hexIdToInt64 } from "./int64.ts";
 import type { Int64 } from "./int64.ts";
 import type { ResponseHeader } from "./messages.ts";
 import { SharedBytes } from "./shared-bytes.ts";
+import { StatusError } from "./status.ts";
 import { WatcherRoom } from "./watch/room.ts";
 
 /** Long answers keep an old state of the store. They end after this time if the client does not read. */
@@ -110,9 +111,9 @@ export class ApiMember {
   }
 
   /** Proposes a command. `requestBytes` is the size of the client's request. Fails with the store's error. */
-  async propose(command: ClientCommand, requestBytes: number): Promise<Done> {
-    if (requestBytes > this.limits.maxRequestBytes) fail(REQUEST_ERRORS.tooLarge);
-    return done(await this.backend.propose(command));
+  propose(command: ClientCommand, requestBytes: number): Promise<Done> {
+    if (requestBytes > this.limits.maxRequestBytes) return Promise.reject(new StatusError(REQUEST_ERRORS.tooLarge));
+    return this.backend.propose(command).then(done);
   }
 }
 

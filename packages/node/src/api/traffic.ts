@@ -2,19 +2,20 @@
 
 import type { NamedMethod } from "./methods.ts";
 import { bytesOfAnswer } from "./transport/transport.ts";
-import type { ServerStream, StreamHandler } from "./transport/transport.ts";
+import type { Answer, ServerStream, StreamHandler } from "./transport/transport.ts";
 
 export type Traffic = { onReceived(bytes: number): void; onSent(bytes: number): void };
 
 /** Wraps a method so that its messages are counted. */
 export function counted([path, method]: NamedMethod, traffic: Traffic): NamedMethod {
   if (method.kind === "unary") {
+    const onAnswer = (answer: Answer): Answer => {
+      traffic.onSent(bytesOfAnswer(answer));
+      return answer;
+    };
     const call: typeof method.call = (request, context) => {
       traffic.onReceived(request.length);
-      return method.call(request, context).then((response) => {
-        traffic.onSent(bytesOfAnswer(response));
-        return response;
-      });
+      return method.call(request, context).then(onAnswer);
     };
     return [path, { kind: "unary", call }];
   }

@@ -80,7 +80,9 @@ export class SpaceAlarm {
     const { quotaBytes, memoryFullMs, store } = this.#options;
     const fullMs = memoryFullMs();
     // Writes on their way don't count: they may store nothing, and only an operator can clear the alarm.
-    if (sizeInUseOf(store()) + bytesIn(command, ofData) >= quotaBytes) return this.#refuse("quota");
+    const sizeMax = quotaBytes - bytesIn(command, ofData);
+    // The size in use is never the larger one, and takes a search.
+    if (sizeOf(store()) >= sizeMax && sizeInUseOf(store()) >= sizeMax) return this.#refuse("quota");
     if (this.#isIndexFull()) return this.#refuse("index");
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
     return fullMs === 0 ? null : Promise.resolve(this.#refuseForNow("memory"));

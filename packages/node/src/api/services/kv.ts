@@ -8,8 +8,9 @@ import { resultOf } from "../member.ts";
 import type { ApiMember } from "../member.ts";
 import type { CompactionRequest, DeleteRangeRequest, DeleteRangeResponse, HeaderResponse } from "../messages.ts";
 import type { PutRequest, PutResponse, RangeRequest, RangeResponse, TxnRequest, TxnResponse } from "../messages.ts";
-import { demandVoter, unary, voterUnary } from "../methods.ts";
+import { demandVoter, Encoded, unary, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
+import { putEncoder } from "../put-responses.ts";
 import { readRange } from "../ranges.ts";
 import { inOwnTurns, responseTo } from "../result-parts.ts";
 import { sessionOf, through } from "../sessions.ts";
@@ -20,6 +21,7 @@ const service = "KV";
 
 export function kvMethods(member: ApiMember): readonly NamedMethod[] {
   const { backend } = member;
+  const encodePut = putEncoder(member.header(0));
   return [
     unary<RangeRequest, RangeResponse>(member, { service, method: "Range" }, async (request, _, context) => {
       if (!request.serializable) demandVoter(member);
@@ -33,7 +35,9 @@ export function kvMethods(member: ApiMember): readonly NamedMethod[] {
       const op = putOpOf(request);
       checkPut(op);
       const { value, revision } = await member.propose(through(sessionOf(context), op), size);
-      return putResponse(resultOf(value, "put"), member.header(revision));
+      const result = resultOf(value, "put");
+      if (result.prevKv === null) return new Encoded(encodePut(revision, backend.term));
+      return putResponse(result, member.header(revision));
     }),
 
     voterUnary<DeleteRangeRequest, DeleteRangeResponse>(

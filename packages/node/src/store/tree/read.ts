@@ -163,8 +163,12 @@ function pushReversed<T>(waiting: T[], items: readonly T[], from: number): void 
 
 /** The part of a node that contains `key`, or would contain it. */
 export function partOf<T, K>(order: Order<T, K>, firsts: readonly K[], key: K): number {
+  const last = firsts.length - 1;
+  if (last <= 0) return 0;
+  // Each change is added at the end of its tree, and so are keys that contain a counter or a time.
+  if (order.compare(itemAt(firsts, last), key) <= 0) return last;
   let low = 0;
-  let high = firsts.length - 1;
+  let high = last - 1;
   while (low < high) {
     const middle = (low + high + 1) >> 1;
     if (order.compare(itemAt(firsts, middle), key) <= 0) low = middle;

@@ -260,7 +260,18 @@ export class Stream {
     this.#host.consumed(this.#held);
     this.#held = 0;
     this.#host.closed(this);
-    const { listener } = this;
-    if (listener !== null) queueMicrotask(() => listener.closed());
+    if (this.listener !== null) tellClosedSoon(this.listener);
   }
+}
+
+/** Streams that close together share one microtask, since Node makes several objects for each. */
+const untold: StreamListener[] = [];
+
+function tellClosedSoon(listener: StreamListener): void {
+  if (untold.length === 0) queueMicrotask(tellClosed);
+  untold.push(listener);
+}
+
+function tellClosed(): void {
+  for (const listener of untold.splice(0)) listener.closed();
 }
