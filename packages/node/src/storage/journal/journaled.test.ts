@@ -9,11 +9,13 @@ const put = (key: number, text: string): Operation => ({ type: "put", key: entry
 const remove = (key: number): Operation => ({ type: "remove", key: entryKey(key) });
 
 /** Journals before a database that only notes its transactions. */
-async function recorded(directory: string) {
+async function recorded(directory: string, done = () => Promise.resolve()) {
   mkdirSync(directory);
   const transactions: (readonly Operation[])[] = [];
-  const commit = async (operations: readonly Operation[]): Promise<void> =>
-    void transactions.push(operations.filter(({ key }) => !key.equals(JOURNAL_KEY)));
+  const commit = async (operations: readonly Operation[]): Promise<void> => {
+    transactions.push(operations.filter(({ key }) => !key.equals(JOURNAL_KEY)));
+    await done();
+  };
   const journaled = await JournaledDatabase.open(directory, { commit, close: async () => {} }, false, null, []);
   return { journaled, transactions };
 }
@@ -56,4 +58,22 @@ test("the database also gets each key once when a journal ends, or a write is to
       [remove(1), put(2, "kept")],
       [put(3, "second"), put(4, "kept"), remove(5)],
     ]);
+  }));
+
+test("a journal does not end early while the database is busy with the one before", () =>
+  inFolder(async (directory) => {
+    let [busy, finish] = [Promise.resolve(), (): void => {}];
+    const { journaled, transactions } = await recorded(directory, () => busy);
+    busy = new Promise((resolve) => (finish = resolve));
+    const keys = () => transactions.flat().map(({ key }) => key);
+    for (const key of [1, 2]) {
+      await journaled.commit([put(key, "long".repeat(50_000))]);
+      await journaled.endEarly();
+    }
+    expect(keys()).toEqual([entryKey(1)]);
+    finish();
+    await journaled.commit([put(3, "short")]);
+    await journaled.endEarly();
+    expect(keys()).toEqual([1, 2, 3].map(entryKey));
+    await journaled.close();
   }));

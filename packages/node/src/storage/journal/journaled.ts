@@ -45,6 +45,7 @@ export class JournaledDatabase implements Database {
    */
   #pending: Buffer[] = [];
   #transfer: Promise<void> = Promise.resolve();
+  #isTransferring = false;
   /** Why nothing is written any more. */
   #failure: { readonly error: unknown } | null = null;
   /** Whether a commit has reported the failure. */
@@ -104,9 +105,12 @@ export class JournaledDatabase implements Database {
     }
   }
 
-  /** Ends the journal as if it were full, unless it is short, so that a start after a crash has little to read. Counts as a commit. */
+  /**
+   * Ends the journal as if it were full, so that a start after a crash has little to read. Counts as a commit. Does nothing if the journal
+   * is short, or if the database is busy with the one before: clients would have to wait for that.
+   */
   async endEarly(): Promise<void> {
-    if (this.#place < EARLY_SECTORS_MIN) return;
+    if (this.#place < EARLY_SECTORS_MIN || this.#isTransferring) return;
     try {
       await this.#turn();
     } catch (error) {
@@ -160,10 +164,15 @@ export class JournaledDatabase implements Database {
   async #turn(): Promise<void> {
     await this.#transferred();
     await this.#append(END_MARK);
-    const full = this.#beginNext();
-    this.#transfer = this.#give(full).catch((error: unknown) => {
+    this.#transfer = this.#transferAll(this.#beginNext());
+  }
+
+  async #transferAll(operations: readonly Operation[]): Promise<void> {
+    this.#isTransferring = true;
+    await this.#give(operations).catch((error: unknown) => {
       this.#failure ??= { error };
     });
+    this.#isTransferring = false;
   }
 
   /**
