@@ -20,6 +20,7 @@ test.each([
 test.each([
   ["alone", 1, 5_000, 1, false],
   ["beside many others", 1, 5_000, 40, true],
+  ["of values of 1 KiB, beside many others", 1, 900, 40, true],
   ["of large values, beside many others", 1, 100, 40, false],
   ["short, beside many others", 1 / 16, 5_000, 40, false],
   ["very large", 32, 100, 0, true],

@@ -15,7 +15,7 @@ const MUCH_BYTES = 32 * 1024 * 1024;
 /** Each block is a mapping of memory, and the system limits their number. */
 const BLOCK_BYTES_MIN = 128 * 1024;
 /** Keys that are larger on average are encoded so fast that a block would make the answer take up to half as long again. */
-const KEY_BYTES_MAX = 1024;
+const KEY_BYTES_MAX = 2048;
 
 /** The pieces of an answer in memory, to be sent. */
 export function* collected(pieces: Iterable<Uint8Array>, size: AnswerSize): Slices<readonly Uint8Array[]> {
