@@ -6,7 +6,6 @@ import { putEncoder } from "./put-responses.ts";
 
 const encode = encoder<PutResponse>("etcdserverpb.PutResponse");
 const id = fc.record({ low: fc.integer(), high: fc.integer(), unsigned: fc.constant(true) });
-// Revisions and terms begin at 1, but the first view of some protocols is 0.
 const number = fc.oneof(fc.constantFrom(0, 1, 127, 128, 2 ** 32, Number.MAX_SAFE_INTEGER), fc.maxSafeNat());
 
 test("a response has the same bytes as with protobufjs", () => {
