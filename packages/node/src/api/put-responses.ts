@@ -1,10 +1,10 @@
 /** Encodes the usual response to a put, which has only a header. protobufjs would make a dozen objects for it. */
 
 import { encoder } from "./codec.ts";
+import type { Int64 } from "./int64.ts";
 import { integerBytes, tagOf, writeInteger } from "./key-values.ts";
-import type { ResponseHeader } from "./messages.ts";
 
-type Ids = Pick<ResponseHeader, "clusterId" | "memberId">;
+type Ids = { readonly clusterId?: Int64 | undefined; readonly memberId?: Int64 | undefined };
 
 /** See `proto/rpc.proto`. */
 const TAG = { header: tagOf(1), revision: 0x18, raftTerm: 0x20 };
