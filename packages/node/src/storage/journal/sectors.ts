@@ -27,7 +27,7 @@ export function sealEntry(number: number, place: number, entry: number, held: Bu
   const count = sectorsFor(held.length);
   const bytes = count * SECTOR_BYTES;
   const sectors = room !== undefined && bytes <= room.length ? room.subarray(0, bytes) : Buffer.allocUnsafe(bytes);
-  // The others are full.
+  // Only the last sector has unused bytes, which must not keep what was in this memory.
   sectors.fill(0, bytes - SECTOR_BYTES);
   const view = viewOf(sectors);
   for (let index = 0; index < count; index++) {
