@@ -100,18 +100,15 @@ export function describe(name: RecordName): string {
 
 /** The encoded value of the record `key`. */
 export function seal(key: Buffer, value: Plain): Buffer {
-  // As in `unseal`, the key is directly before the body for a moment. Each call of `crc32` costs as much as a short record's bytes.
-  const bodyAt = Math.max(key.length, CHECKSUM_BYTES);
-  const bytes = encode(value, bodyAt);
-  bytes.set(key, bodyAt - key.length);
-  bytes.writeUInt32LE(
-    crc32(bodyAt === key.length ? bytes : bytes.subarray(bodyAt - key.length)),
-    bodyAt - CHECKSUM_BYTES,
-  );
-  return bytes.subarray(bodyAt - CHECKSUM_BYTES);
+  return sealed(key, unsealed(value));
 }
 
-/** Writes the checksum for `key` into the first bytes of a record. */
+/** A record's value without its checksum, which depends on the key. */
+function unsealed(value: Plain): Buffer {
+  return encode(value, CHECKSUM_BYTES);
+}
+
+/** Adds the checksum for `key` to the result of `unsealed`. */
 function sealed(key: Buffer, bytes: Buffer): Buffer {
   bytes.writeUInt32LE(crc32(bytes.subarray(CHECKSUM_BYTES), crc32(key)), 0);
   return bytes;
