@@ -77,3 +77,20 @@ test("a journal does not end early while the database is busy with the one befor
     expect(keys()).toEqual([1, 2, 3].map(entryKey));
     await journaled.close();
   }));
+
+test.each([
+  { database: "idle", expected: [12_000, 12_000, 12_000, 4_000] },
+  { database: "busy", expected: [12_000, 28_000] },
+])("many removals go to a database that is $database in transactions of $expected", ({ database, expected }) =>
+  inFolder(async (directory) => {
+    let [busy, finish] = [Promise.resolve(), (): void => {}];
+    const { journaled, transactions } = await recorded(directory, () => busy);
+    if (database === "busy") busy = new Promise((resolve) => (finish = resolve));
+    for (let from = 0; from < 40_000; from += 500) {
+      await journaled.commit(Array.from({ length: 500 }, (_, at) => remove(from + at)));
+    }
+    finish();
+    await journaled.close();
+    expect(transactions.slice(1).map(({ length }) => length)).toEqual(expected);
+  }),
+);

@@ -26,6 +26,11 @@ const ENTRY_SECTORS_MAX = SECTORS / 4;
 const LIST_SECTORS_MAX = SECTORS / 2;
 /** A start reads a journal with fewer sectors so quickly that ending it early is not worth a transaction. */
 const EARLY_SECTORS_MIN = SECTORS / 16;
+/**
+ * A journal's operations go to the database in one turn, so it ends early once it has this many. After a cut of the log, ten times as
+ * many removals would fit.
+ */
+const OPERATIONS_ENOUGH = 12_000;
 const ROOM_BYTES = 256 * 1024;
 
 export class JournaledDatabase implements Database {
@@ -37,6 +42,7 @@ export class JournaledDatabase implements Database {
   readonly #room = Buffer.allocUnsafeSlow(ROOM_BYTES);
   #number: number;
   #entries = 0;
+  #operations = 0;
   /** The place at which the next entry begins. */
   #place = 0;
   /**
@@ -96,10 +102,12 @@ export class JournaledDatabase implements Database {
       const sectors = sectorsFor(encodedBytes(operations));
       if (isLarge(sectors, operations)) return await this.#commitAtOnce(operations);
       // There must be room for the journal's end mark.
-      if (this.#place + sectors >= SECTORS) await this.#turn();
+      const isFull = this.#place + sectors >= SECTORS;
+      if (isFull || (this.#operations >= OPERATIONS_ENOUGH && !this.#isTransferring)) await this.#turn();
       const entry = encodeOperations(operations);
       await this.#append(entry);
       this.#pending.push(entry);
+      this.#operations += operations.length;
     } catch (error) {
       throw this.#told(error);
     }
@@ -209,6 +217,7 @@ export class JournaledDatabase implements Database {
     this.#pending = [];
     this.#number += 1;
     this.#entries = 0;
+    this.#operations = 0;
     this.#place = 0;
     return last.all();
   }
