@@ -1,5 +1,6 @@
 /** Whole nodes: writes, reads, failing leaders, new members, and snapshots for members that were down for long. */
 
+import { setImmediate as turn } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import type { RunningNode } from "./node.ts";
 import type { Member } from "./server/member.ts";
@@ -7,7 +8,7 @@ import { freePorts } from "./free-ports.ts";
 import { RemovedError } from "./server/removed.ts";
 import { restoreMember } from "./server/restore.ts";
 import { readSnapshotFile, SnapshotFileError } from "./server/snapshot-reader.ts";
-import { leasesOf, membersOf, revisionOf } from "./store/index.ts";
+import { isSwept, leasesOf, membersOf, revisionOf } from "./store/index.ts";
 import { put } from "./store/testing/requests.ts";
 import type { StoreResult } from "./store/types.ts";
 import { LocalCluster } from "./testing/local-cluster.ts";
@@ -91,20 +92,22 @@ describe("three members", () => {
   });
 });
 
+async function snapshotOf(member: Member): Promise<Buffer> {
+  const { size, chunks } = await member.snapshot();
+  const pieces: Uint8Array[] = [];
+  for await (const piece of chunks) pieces.push(piece);
+  const file = Buffer.concat(pieces);
+  expect(file).toHaveLength(size);
+  return file;
+}
+
 describe("a snapshot file", () => {
   test("begins a new cluster with the same data, in which leases end", async () => {
     cluster = await LocalCluster.start(1);
     await cluster.leader();
     const { member } = cluster.node("m1");
     for (let at = 0; at < 200; at++) await member.propose(put(`key${at % 50}`, `${at}`));
-    const saved = async () => {
-      const { size, chunks } = await member.snapshot();
-      const pieces: Uint8Array[] = [];
-      for await (const piece of chunks) pieces.push(piece);
-      const file = Buffer.concat(pieces);
-      expect(file).toHaveLength(size);
-      return readSnapshotFile(fileOf(file));
-    };
+    const saved = async () => readSnapshotFile(fileOf(await snapshotOf(member)));
     let { header, store } = await saved();
     expect(header).toMatchObject({ clusterId: member.clusterId, revision: revisionOf(member.store()) });
     // On a busy machine, a short lease may end before the snapshot has it.
@@ -127,13 +130,26 @@ describe("a snapshot file", () => {
     await cluster.until("the lease is over", () => valueAt(cluster.node("m2"), "leased") === null);
   });
 
+  test("does not wait for a compaction, since the members tell each other that they would finish it", async () => {
+    cluster = await LocalCluster.start(2);
+    const { member } = cluster.node(await cluster.leader());
+    // So many old versions take far more than one turn to remove.
+    const success = Array.from({ length: 1_000 }, (_, key) => put(`key${key}`, "v"));
+    const write = async () => (await member.propose({ type: "txn", compare: [], success, failure: [] })).ok;
+    for (let round = 0; round < 50; round++) await cluster.eventually("there is a write", write);
+    const revision = revisionOf(member.store()) - 25;
+    const compacting = member.propose({ type: "compact", revision });
+    // The answer only comes at the end.
+    while (member.store().compacted < revision) await Promise.race([turn(), compacting]);
+    const { store } = readSnapshotFile(fileOf(await snapshotOf(member)));
+    expect(isSwept(store)).toBe(false);
+    await compacting;
+  });
+
   test("that was changed or cut off is refused", async () => {
     cluster = await LocalCluster.start(1);
     await cluster.leader();
-    const pieces: Uint8Array[] = [];
-    const { chunks } = await cluster.node("m1").member.snapshot();
-    for await (const piece of chunks) pieces.push(piece);
-    const file = Buffer.concat(pieces);
+    const file = await snapshotOf(cluster.node("m1").member);
     for (let at = 0; at < file.length; at += 7) {
       const changed = Buffer.from(file);
       changed.writeUInt8(changed.readUInt8(at) ^ 1, at);

@@ -4,11 +4,11 @@ import type { Plain } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { encode } from "../codec.ts";
 import { peerLimits } from "../peers/index.ts";
-import { contentOf, TXN_NESTING_MAX } from "../store/index.ts";
+import { contentOf, storeMachine, TXN_NESTING_MAX } from "../store/index.ts";
 import { del, get, put } from "../store/testing/requests.ts";
 import { after, run } from "../store/testing/run.ts";
 import type { ClientCommand, Compare, DeleteRangeOp, RangeOp, StoreOp, TxnOp } from "../store/types.ts";
-import { isBearable, isSendable, isTooMuchWork, mayBeUnbearable } from "./command-limits.ts";
+import { demandFitting, isBearable, isSendable, isTooMuchWork, mayBeUnbearable } from "./command-limits.ts";
 import { once } from "./session-machine.ts";
 
 function txn(...success: readonly StoreOp[]): TxnOp {
@@ -68,6 +68,15 @@ describe("a command", () => {
   test("longer than a message may be is not taken", () => {
     expect(isSendable(put("key", "v".repeat(peerLimits.frameMax - 2 * 1024 * 1024)))).toBe(true);
     expect(isSendable(put("key", "v".repeat(peerLimits.frameMax)))).toBe(false);
+  });
+
+  test("that puts a key is refused if key and value are too long together", () => {
+    const half = "x".repeat(peerLimits.frameMax / 2);
+    const demand = (key: string, value: string) => () => demandFitting(storeMachine.initial, put(key, value));
+    expect(demand("key", half)).not.toThrow();
+    expect(demand(half, half)).toThrow("tooLarge");
+    expect(demand("key", half + half)).toThrow("tooLarge");
+    expect(demand(half + half, "value")).toThrow("tooLarge");
   });
 });
 
