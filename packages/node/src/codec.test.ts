@@ -75,10 +75,17 @@ test("strings that differ only in the middle are distinguished, and values can b
 });
 
 test("more names than the cache has are still written once each", () => {
-  const many = Object.fromEntries(Array.from({ length: 9_000 }, (_, number) => [`field ${number}`, number]));
+  const many = Object.fromEntries(Array.from({ length: 11_000 }, (_, number) => [`field ${number}`, number]));
   for (let round = 0; round < 3; round++) expect(decode(encode([many, many]))).toStrictEqual([many, many]);
   const twice = Uint8Array.from([8, 2, 9, 1, 0, 0x81, 0x61, 0, 9, 1, 0, 0x81, 0x61, 0]);
   expect(() => decode(twice)).toThrow("comes as a new one twice");
+});
+
+test("a name is not predicted from one that has left the cache", () => {
+  const many = Object.fromEntries(Array.from({ length: 11_000 }, (_, number) => [`field ${number}`, number]));
+  encode([many, { a: 1, b: 1 }, { a: 1 }]);
+  const records = [{ b: 1 }, { c: 1, b: 1 }];
+  expect(decode(encode(records))).toStrictEqual(records);
 });
 
 test("minus zero is zero", () => {
