@@ -160,7 +160,7 @@ async function start<D>(
     const { operations, after } = difference(before, parts, numbers, of);
     if (operations.length > 0) await opened.commit(operations);
     settled = Math.max(settled, of);
-    // Only `settle` repeats a state, when writes have paused. After a cut, most entries in the journal need not reach the database.
+    // Only `settle` repeats a state, when writes have paused. Entries that a cut has removed need not reach the database.
     if (isRepeated || completesCut(before, after)) await opened.endEarly();
     return after;
   });

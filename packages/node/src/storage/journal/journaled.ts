@@ -12,7 +12,7 @@ import { systemError } from "../error.ts";
 import type { Database, Operation } from "../database.ts";
 import { JOURNAL_KEY, seal, SNAPSHOT_KEY } from "../record.ts";
 import { createFiles, flushAll, JournalFile, SECTORS } from "./files.ts";
-import { LastOperations } from "./last-operations.ts";
+import { lastOperationsIn } from "./last-operations.ts";
 import { BEGIN_MARK, encodedBytes, encodeOperations, END_MARK } from "./operations.ts";
 import type { Journals } from "./read.ts";
 import { sealEntry, sectorsFor } from "./sectors.ts";
@@ -148,7 +148,7 @@ export class JournaledDatabase implements Database {
       await this.#transfer;
       if (!this.#isTold) this.#demandSound();
       if (this.#failure !== null) return;
-      if (this.#pending.length > 0) await this.#give(lastOfEachKey([...this.#beginNext(), ...last]));
+      if (this.#pending.length > 0) await this.#give(lastOfEachKey([...(await this.#beginNext()), ...last]));
       else if (last.length > 0) await this.#database.commit(last);
     } finally {
       for (const file of this.#files) file.close();
@@ -172,14 +172,16 @@ export class JournaledDatabase implements Database {
   async #turn(): Promise<void> {
     await this.#transferred();
     await this.#append(END_MARK);
-    this.#transfer = this.#transferAll(this.#beginNext());
+    this.#transfer = this.#transferPending();
   }
 
-  async #transferAll(operations: readonly Operation[]): Promise<void> {
+  async #transferPending(): Promise<void> {
     this.#isTransferring = true;
-    await this.#give(operations).catch((error: unknown) => {
+    try {
+      await this.#give(await this.#beginNext());
+    } catch (error) {
       this.#failure ??= { error };
-    });
+    }
     this.#isTransferring = false;
   }
 
@@ -189,7 +191,7 @@ export class JournaledDatabase implements Database {
    */
   async #commitAtOnce(operations: readonly Operation[]): Promise<void> {
     await this.#transferred();
-    await this.#give(lastOfEachKey([...this.#beginNext(), ...operations]));
+    await this.#give(lastOfEachKey([...(await this.#beginNext()), ...operations]));
     await this.#append(BEGIN_MARK);
   }
 
@@ -210,16 +212,15 @@ export class JournaledDatabase implements Database {
     if (this.#failure !== null) throw this.#failure.error;
   }
 
-  /** Begins the next journal, and returns the last pending operation on each key. */
-  #beginNext(): readonly Operation[] {
-    const last = new LastOperations();
-    for (const entry of this.#pending) last.add(entry);
+  /** Begins the next journal at once. Resolves with the last pending operation on each key. */
+  #beginNext(): Promise<readonly Operation[]> {
+    const entries = this.#pending;
     this.#pending = [];
     this.#number += 1;
     this.#entries = 0;
     this.#operations = 0;
     this.#place = 0;
-    return last.all();
+    return lastOperationsIn(entries);
   }
 
   /** Needs at most one operation for each key, see `lastOfEachKey`. */
