@@ -187,6 +187,19 @@ describe("a change is refused", () => {
     expect(refusal(leader, asked)).toEqual({ state: leader, effects: [refused(asked, reason, a)] });
   });
 
+  test.each([
+    ["has less than nine tenths of the committed entries", 50, 90],
+    ["lacks more entries than may be uncommitted", 5, 95],
+  ])("only while the learner that it promotes %s", (_what, uncommittedMax, least) => {
+    const limited = configWith({ learners: [d], uncommittedMax });
+    const long = elected(disk(Array.from({ length: 99 }, (_, at) => command(1, at))), limited);
+    const { state } = afterIn(limited, long, from(b, 2, matchedTo(100)), from(c, 2, matchedTo(100)));
+    const asked = members([a, b, c, d]);
+    const askedAt = (match: number) => afterIn(limited, state, from(d, 2, matchedTo(match)), asked);
+    expect(askedAt(least - 1).effects).toContainEqual(refused(asked, "learnerBehind", a));
+    expect(current(askedAt(least).state)).toEqual(configuration([a, b, c, d]));
+  });
+
   test("if it promotes a learner that has not answered since the last check of the quorum", () => {
     const checked = configWith({ learners: [d], checkQuorum: { electionTicks: 1 } });
     const caughtUp = afterIn(checked, leader, from(d, 1, matchedTo(1)), from(b, 1, matchedTo(1))).state;

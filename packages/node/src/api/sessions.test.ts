@@ -1,6 +1,6 @@
 /** The session metadata of calls, and the answers. */
 
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { range } from "../store/index.ts";
 import { get } from "../store/testing/requests.ts";
 import { ApiClient } from "./testing/client.ts";
@@ -49,6 +49,16 @@ test("the limits of sessions count once no member runs an earlier version", asyn
   await expect(other.call("Sessions", "Open", {})).rejects.toThrow("all sessions are in use");
   other.close();
   await limited.close();
+});
+
+test("a session is opened with the operator's limit for the kept answers", async () => {
+  const limited = await serve({ maxSessionBytes: 12_345 });
+  onTestFinished(() => limited.close());
+  const other = new ApiClient(limited.address);
+  onTestFinished(() => other.close());
+  const propose = vi.spyOn(limited.backend, "propose");
+  await other.call("Sessions", "Open", {});
+  expect(propose.mock.lastCall?.[0]).toMatchObject({ type: "sessionOpen", limits: { bytesMax: 12_345 } });
 });
 
 describe("each request that changes something is done once for a session", () => {

@@ -2,6 +2,7 @@
 
 import { once } from "node:events";
 import { connect } from "node:net";
+import { nodeId } from "@quorate/core";
 import { afterEach, expect, test } from "vitest";
 import { SOON_MS, acquaint, closeAll, isConnected, openImpostor, openMember, until, warnings } from "./fixture.ts";
 
@@ -42,6 +43,18 @@ test("a peer that comes back is connected at once, without waiting for the next 
   await until(() => isConnected(a, again));
   a.peers.send(b.id, long);
   await until(() => again.got.length === 1);
+});
+
+test("the wait between attempts stops growing at its limit", async () => {
+  const a = await openMember("a", { limits: { backoffMinMs: 1, backoffMaxMs: 2 } });
+  let attempts = 0;
+  const url = await openImpostor((socket) => {
+    attempts += 1;
+    socket.destroy();
+  }, null);
+  a.peers.setPeer(nodeId("b"), [url]);
+  // If the wait doubled each time, so many attempts would take days.
+  await expect.poll(() => attempts, { timeout: SOON_MS }).toBeGreaterThan(30);
 });
 
 test("a peer that connects again and again, and can't be reached, is not tried each time", async () => {

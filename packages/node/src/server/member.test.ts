@@ -5,7 +5,7 @@ import { nodeId } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { expect, test, vi } from "vitest";
 import { memoryShares } from "../memory.ts";
-import { PeerError } from "../peers/index.ts";
+import { PeerError, peerLimits } from "../peers/index.ts";
 import type { PeerStatus } from "../peers/index.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { storeMachine } from "../store/index.ts";
@@ -248,6 +248,13 @@ test("a session's request reaches the store of a member that runs out of memory 
   await expect(answerWith(storeMachine.initial)).rejects.toMatchObject({ fault: "tooManyRequests" });
   const alarm = { type: "alarmRaise", member: "00000000000000a1", alarm: "noSpace" } as const;
   expect(await answerWith(after(alarm))).toMatchObject({ ok: true });
+});
+
+test("a command that does not fit into a message is refused before it reaches the log", async () => {
+  const propose = vi.fn(done);
+  const answer = follower(never, { propose }).member.propose(put("key", "v".repeat(peerLimits.frameMax)));
+  await expect(answer).rejects.toMatchObject({ fault: "tooLarge" });
+  expect(propose.mock.calls.length).toBe(0);
 });
 
 test("a leader looks again before it refuses a change, since followers count as silent for a moment", async () => {
