@@ -113,7 +113,7 @@ test("clocks, randomness and console are allowed outside the shipping source of 
 
 test("a list spread into arguments is rejected where it may be long", () => {
   const source = "export const highest = (values: readonly number[]): number => Math.max(...values);";
-  const shipped = ["packages/core/src/raft/a.ts", "packages/node/src/a.ts"];
+  const shipped = ["packages/checker/src/diagram/a.ts", "packages/core/src/raft/a.ts", "packages/node/src/a.ts"];
   const broken = brokenRules(
     Object.fromEntries([...shipped, "packages/node/src/a.test.ts"].map((file) => [file, source])),
   );

@@ -56,18 +56,12 @@ export function summaryOf(outcomes: readonly Outcome[], diagrams: ReadonlyMap<st
   for (const { title, reason, report } of bad.slice(0, REPORTS_MAX)) {
     const cut = report.length > REPORT_LENGTH_MAX ? `${report.slice(0, REPORT_LENGTH_MAX)}\n...` : report;
     lines.push(`<details><summary><b>${html(title)}</b>: ${html(reason)}</summary>`);
-    lines.push(
-      "",
-      `<pre>${html(cut).replaceAll("\n", "&#10;")}</pre>`,
-      "",
-      ...pictureOf(diagrams.get(title)),
-      "</details>",
-      "",
-    );
+    lines.push("", `<pre>${html(cut).replaceAll("\n", "&#10;")}</pre>`, "");
+    for (const line of pictureOf(diagrams.get(title))) lines.push(line);
+    lines.push("</details>", "");
   }
   if (bad.length > REPORTS_MAX) lines.push(`${bad.length - REPORTS_MAX} more are in the log.`, "");
-  lines.push(...notesOf(outcomes.filter(isGood)));
-  return `${lines.join("\n")}\n`;
+  return `${[...lines, ...notesOf(outcomes.filter(isGood))].join("\n")}\n`;
 }
 
 /** The runs that were not judged in models that are as expected. */

@@ -269,6 +269,7 @@ const observer: Check = (value, place) => {
   func((value as Partial<Observer<Signature, Plain>>).observe, `${place}.observe`);
 };
 
+// oxlint-disable-next-line spread/arguments -- a few fixed words
 const strength = oneOf(...STRENGTHS);
 
 const length: Check = (value, place) => {

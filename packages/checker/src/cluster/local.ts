@@ -144,7 +144,7 @@ function persist(context: NodeContext, local: Local, steps: number): Change | nu
 
 function stepped(context: NodeContext, memory: State<Signature>, input: Input<Signature>): Step<Signature> {
   const { protocol, config } = context.node;
-  return context.call("step", memory.durable, [memory, input], (...given) => protocol.step(config, ...given));
+  return context.call("step", memory.durable, [memory, input], (state, given) => protocol.step(config, state, given));
 }
 
 /** A running node before a step's result is applied: its timers, its disk, and its durable state in memory. */

@@ -62,7 +62,7 @@ export class NodeSteps {
   #viewsOf(node: number, before: number, after: number): NodeStepViews | null {
     if (before === after) return null;
     const views = [this.#views.view(node, before), this.#views.view(node, after)] satisfies NodeStepViews;
-    return isEqual(...views) ? null : views;
+    return isEqual(views[0], views[1]) ? null : views;
   }
 
   #keeps([name, holds]: NodeStepProperty, views: NodeStepViews): boolean {

@@ -1,6 +1,7 @@
 /** Partial synchrony: the time that is left on each running timer, once the cluster is synchronous. */
 
 import type { Signature } from "@quorate/core";
+import { smallest } from "../extremes.ts";
 import { IdMap } from "../engine/id-map.ts";
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
 import { Table } from "../engine/table.ts";
@@ -138,7 +139,7 @@ export class Clocks {
   /** The time until the next timer has to fire; 0 if none is running. */
   #deadline(conditions: number): number {
     const all = Object.values(this.#timeLeft(conditions) ?? {}).flatMap((timers) => Object.values(timers));
-    return all.length === 0 ? 0 : Math.min(...all.map((left) => (typeof left === "object" ? left.atMost : left)));
+    return all.length === 0 ? 0 : smallest(all.map((left) => (typeof left === "object" ? left.atMost : left)));
   }
 
   /** The conditions after some time. */

@@ -1,6 +1,7 @@
 /** The comparison as text. */
 
 import type { createColors } from "picocolors";
+import { largest } from "../extremes.ts";
 import type { Outcome } from "./play.ts";
 import { TIMEOUTS } from "./scenarios.ts";
 import type { Scenario } from "./scenarios.ts";
@@ -34,7 +35,7 @@ export function scenarioText(
   options: TextOptions,
 ): readonly string[] {
   const { colors, width } = options;
-  const first = Math.max(...outcomes.map(({ protocol }) => protocol.length), "protocol".length);
+  const first = Math.max(largest(outcomes.map(({ protocol }) => protocol.length)), "protocol".length);
   const row = (cells: readonly string[]): string => {
     return cells
       .map((cell, at) => (at === 0 ? cell.padEnd(first) : cell.padStart(COLUMNS[at - 1]?.length ?? 0)))

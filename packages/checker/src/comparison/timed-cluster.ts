@@ -5,6 +5,7 @@
 
 import { isTotalOrderOutput } from "@quorate/core";
 import type { Effect, Input, NodeId, Plain, Signature, State, Step, TotalOrderView } from "@quorate/core";
+import { smallest } from "../extremes.ts";
 import type { ComparisonOptions, Standing } from "./comparison-spec.ts";
 
 /** The time between two heartbeats, in message delays. */
@@ -142,7 +143,7 @@ export class TimedCluster<S extends Signature> implements ComparedCluster {
   run(isOver: () => boolean, max: number): boolean {
     const end = this.now + max;
     while (!isOver()) {
-      const next = Math.min(...this.#events.map(({ at }) => at));
+      const next = smallest(this.#events.map(({ at }) => at));
       if (next > end) return false;
       this.now = next;
       const due = this.#events.filter(({ at }) => at === next);

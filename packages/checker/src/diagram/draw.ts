@@ -16,19 +16,19 @@ const COLOURS = 8;
 /** The names of the lanes. They are apart from the rest, so that a page can keep them in view. */
 export function drawHeader({ width, lanes }: Layout): Markup {
   const size = { width, height: HEADER_HEIGHT, viewBox: `0 0 ${width} ${HEADER_HEIGHT}` };
-  return element("svg", { class: "diagram header", ...size, role: "presentation" }, ...lanes.map(laneName));
+  return element("svg", { class: "diagram header", ...size, role: "presentation" }, lanes.map(laneName));
 }
 
 /** Everything below the names. */
 export function drawBody(layout: Layout, finding: Finding | null): Markup {
   const { width, height } = layout;
   const size = { width, height, viewBox: `0 0 ${width} ${height}` };
-  return element("svg", { class: "diagram", ...size, role: "img" }, ...bodyParts(layout, finding));
+  return element("svg", { class: "diagram", ...size, role: "img" }, bodyParts(layout, finding));
 }
 
 /** The names, and below them the rest, for a drawing that stands alone. */
 export function drawnParts(layout: Layout, finding: Finding | null): readonly Markup[] {
-  const body = element("g", { transform: `translate(0 ${HEADER_HEIGHT})` }, ...bodyParts(layout, finding));
+  const body = element("g", { transform: `translate(0 ${HEADER_HEIGHT})` }, bodyParts(layout, finding));
   return [...layout.lanes.map(laneName), body];
 }
 
@@ -90,23 +90,23 @@ function drawCard(card: PlacedCard, step: number | null): Markup {
     element(
       "text",
       { class: "change", x, y: first + LINE * (at + (title === "" ? 0 : 1)) },
-      ...(name === "" ? [] : [element("tspan", { class: "field" }, name), " "]),
+      name === "" ? [] : [element("tspan", { class: "field" }, name), " "],
       element("tspan", { class: "value" }, text),
     ),
   );
   return element(
     "g",
     { class: `card ${kind} ${colourOf(lane)}`, "data-step": step },
-    ...(full === null ? [] : [element("title", {}, full)]),
+    full === null ? [] : [element("title", {}, full)],
     element("rect", { x: left, y: top, width, height, rx: 6 }),
-    ...(hasSymbol(kind) ? [symbol(kind, x, top + HALF)] : []),
+    hasSymbol(kind) ? [symbol(kind, x, top + HALF)] : [],
     element(
       "text",
       { class: "title", x: titleAt, y: first },
       element("tspan", {}, title),
-      ...(content === "" ? [] : [" ", element("tspan", { class: "content" }, content)]),
+      content === "" ? [] : [" ", element("tspan", { class: "content" }, content)],
     ),
-    ...texts,
+    texts,
   );
 }
 
@@ -136,8 +136,8 @@ function drawArrow({ step, lane, points, end, isCopy, text, hasDot }: ArrowPath)
     { class: `arrow ${end} ${isCopy ? "copy " : ""}${colourOf(lane)}`, "data-step": step },
     element("title", {}, text),
     element("path", { class: "shaft", d: path }),
-    ...(end === "inFlight" ? [] : [head()]),
-    ...(hasDot ? [element("circle", { cx: start[0], cy: start[1], r: 3.5 })] : []),
+    end === "inFlight" ? [] : [head()],
+    hasDot ? [element("circle", { cx: start[0], cy: start[1], r: 3.5 })] : [],
   );
 }
 

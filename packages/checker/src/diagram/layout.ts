@@ -3,6 +3,7 @@
  * A card ends above the next one on its lane; cards of different lanes may stand side by side.
  */
 
+import { largest } from "../extremes.ts";
 import { arrowPaths } from "./arrows.ts";
 import type { ArrowPath } from "./arrows.ts";
 import { columnsOf, contentText, fitted, fittedContent } from "./columns.ts";
@@ -70,14 +71,14 @@ export function layoutOf(diagram: Diagram, available: number, medium: Medium = "
   let y = HALF + 4 - STEP;
   const steps = diagram.steps.map(({ cards, band }): PlacedStep => {
     const below = band === null ? cards.map(({ lane }) => bottoms[lane] ?? 0) : bottoms;
-    y = Math.max(y + STEP, ...below.map((bottom) => bottom + BETWEEN_CARDS + HALF));
+    y = Math.max(y + STEP, largest(below) + BETWEEN_CARDS + HALF);
     const placed = cards.map((card) => placeCard(card, lanes, y, LINES_MAX));
     for (const { lane, top, height } of placed) bottoms[lane] = top + height;
     if (band !== null) bottoms.fill(y + HALF);
     return { y, cards: placed, band };
   });
   const arrows = arrowPaths(diagram.arrows, lanes, steps);
-  let bottom = Math.max(y + HALF, ...bottoms) + BETWEEN_CARDS;
+  let bottom = Math.max(y + HALF, largest(bottoms)) + BETWEEN_CARDS;
   const lastStep = bottom;
   const ending = placeEnding(diagram, lanes, bottom);
   for (const { top, height } of ending?.cards ?? []) bottom = Math.max(bottom, top + height + BETWEEN_CARDS);

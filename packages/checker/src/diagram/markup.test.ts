@@ -12,3 +12,7 @@ test("texts and attributes can't become markup", () => {
 test("control characters, which XML has no form for, are shown by their pictures", () => {
   expect(element("b", {}, "a\u0000b\u001bc\td\n").text).toBe("<b>a␀b␛c\td\n</b>");
 });
+
+test("a list of children may be longer than the arguments of a call", () => {
+  expect(element("b", {}, "(", Array<string>(500_000).fill("x"), ")").text).toBe(`<b>(${"x".repeat(500_000)})</b>`);
+});

@@ -21,8 +21,12 @@ type Content = Markup | string;
 /** Those with the value null are left out. */
 type Attributes = { readonly [name: string]: string | number | null };
 
-export function element(name: string, attributes: Attributes, ...children: readonly Content[]): Markup {
-  return Markup.element(name, attributes, children);
+export function element(
+  name: string,
+  attributes: Attributes,
+  ...children: readonly (Content | readonly Content[])[]
+): Markup {
+  return Markup.element(name, attributes, children.flat());
 }
 
 const ENTITIES: { readonly [character: string]: string } = {

@@ -45,7 +45,7 @@ ${element("title", {}, `${finding?.property ?? "path"} · ${title}`).text}
 <style>${STYLE}${PAGE_STYLE}</style>
 </head>
 <body>
-<header>${element("div", { class: "heading" }, ...heading).text}
+<header>${element("div", { class: "heading" }, heading).text}
 <nav><button id="previous" title="Previous step (↑)">↑</button><button id="next" title="Next step (↓)">↓</button>
 <button id="theme" title="Light or dark">◐</button></nav></header>
 <main>

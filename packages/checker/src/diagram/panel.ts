@@ -14,13 +14,13 @@ export function drawPanel(diagram: Diagram, step: number): Markup {
     { class: "details" },
     element("h2", {}, `State ${step + 1}`, number),
     element("p", { class: "action" }, title),
-    ...(isBroken ? [element("p", { class: "broken" }, finding.sentence)] : []),
-    ...(changes.length === 0 ? [] : [element("h3", {}, "Changes"), fieldList(changes)]),
-    ...partsAt(diagram, step).flatMap(({ name, fields, isChanged }) => [
+    isBroken ? [element("p", { class: "broken" }, finding.sentence)] : [],
+    changes.length === 0 ? [] : [element("h3", {}, "Changes"), fieldList(changes)],
+    partsAt(diagram, step).flatMap(({ name, fields, isChanged }) => [
       element("h3", { class: isChanged ? "changed" : null }, name.replace(/^nodes\./, "")),
       fieldList(fields),
     ]),
-    ...messagesAt(diagram, step),
+    messagesAt(diagram, step),
   );
 }
 
@@ -45,7 +45,7 @@ function messagesAt({ arrows, lanes }: Diagram, step: number): readonly Markup[]
 
 function fieldList(fields: readonly Entry[]): Markup {
   const rows = fields.map(([name, text]) =>
-    element("div", {}, ...(name === "" ? [] : [element("dt", {}, name)]), element("dd", {}, text)),
+    element("div", {}, name === "" ? [] : [element("dt", {}, name)], element("dd", {}, text)),
   );
-  return element("dl", {}, ...rows);
+  return element("dl", {}, rows);
 }

@@ -46,8 +46,8 @@ export function pictureOf(diagram: Diagram, available: number): string {
 .diagram [data-step] { cursor: auto; }`,
     ),
     element("rect", { class: "paper", width, height, rx: 8 }),
-    ...(finding === null ? [] : heading),
-    element("g", { transform: `translate(${MARGIN} ${top})` }, ...drawnParts(layout, finding)),
+    finding === null ? [] : heading,
+    element("g", { transform: `translate(${MARGIN} ${top})` }, drawnParts(layout, finding)),
   );
   return `${picture.text}\n`;
 }

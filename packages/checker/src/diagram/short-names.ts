@@ -1,5 +1,6 @@
 /** The names of lanes as far as there is room for them. Different names stay different. */
 
+import { largest } from "../extremes.ts";
 import { columnsOf, fitted, graphemesOf } from "./columns.ts";
 
 /** @param columns the room for each name */
@@ -23,7 +24,7 @@ function shortName(name: string, names: readonly string[], columns: number): str
   const head = fitted(name, Math.floor(columns / 2));
   const room = columns - columnsOf(head);
   const own = graphemesOf(name);
-  const differsAt = Math.max(...alike.map((other) => commonLength(own, graphemesOf(other))));
+  const differsAt = largest(alike.map((other) => commonLength(own, graphemesOf(other))));
   const start = own.findIndex((_, at) => at === differsAt || columnsOf(own.slice(at).join("")) <= room);
   return `${head}${fitted(own.slice(start).join(""), room)}`;
 }

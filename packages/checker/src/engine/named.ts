@@ -3,6 +3,8 @@
  * needed.
  */
 
+// oxlint-disable spread/arguments -- only the arguments of one call are passed on to another
+
 import { didYouMean } from "@quorate/core/words";
 import { DEPTH_MAX } from "../values/encode.ts";
 import { PROBES } from "../values/missing-fields.ts";

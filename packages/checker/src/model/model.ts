@@ -145,6 +145,7 @@ const checkVariables = each((variable, place) => {
   oneOf("value", "function", "set")((variable as Partial<Variable>).kind, `${place}.kind`);
 });
 
+// oxlint-disable-next-line spread/arguments -- a few fixed words
 const strength = oneOf(...STRENGTHS);
 
 const checkOptions = fields<ModelOptions<Variables>>({

@@ -7,6 +7,7 @@
 
 import { nodeId } from "@quorate/core";
 import type { Effect, Plain, Signature, State as ProtocolState, Step } from "@quorate/core";
+import { smallest } from "../extremes.ts";
 import { deliveryOf, networkOf } from "../cluster/cluster.ts";
 import type {
   Budget,
@@ -99,7 +100,7 @@ export function naiveCluster(
   const lengths: { readonly [timer: string]: number | undefined } = options.synchrony?.timers ?? {};
   const known = Object.values(lengths).flatMap((length) => length ?? []);
   /** Time passes in steps of the largest number that divides all lengths. */
-  let unit = Math.min(...known);
+  let unit = smallest(known);
   while (known.some((length) => length % unit !== 0)) unit--;
 
   const node = (id: string): Cluster["options"]["nodes"][string] => {
@@ -318,7 +319,9 @@ export function naiveCluster(
       const length = lengths[timer];
       return length === undefined ? {} : { [timer]: isFresh ? length : { atMost: length } };
     };
-    const timeLeft = Object.fromEntries(ids.map((id) => [id, Object.assign({}, ...running(id).map(leftOn))]));
+    const timeLeft = Object.fromEntries(
+      ids.map((id) => [id, Object.fromEntries(running(id).map(leftOn).flatMap(Object.entries))]),
+    );
     const left =
       since === "start" ? state.left : Object.fromEntries(Object.keys(state.left).map((budget) => [budget, 0]));
     return [
@@ -333,7 +336,7 @@ export function naiveCluster(
   /** The state after each number of units, until the next timer has to fire. */
   const later = (state: State): readonly State[] => {
     const all = Object.values(state.timeLeft ?? {}).flatMap((timers) => Object.values(timers));
-    const most = Math.min(...all.map((left) => (typeof left === "number" ? left : left.atMost)));
+    const most = smallest(all.map((left) => (typeof left === "number" ? left : left.atMost)));
     const after = (time: number): State => {
       const timeLeft = Object.entries(state.timeLeft ?? {}).map(([id, timers]) => {
         const less = Object.entries(timers).map(([timer, left]) => {

@@ -106,7 +106,7 @@ export class EquivalentLocals {
     if (before === after) return true;
     const views = [nodeViews.view(node, before), nodeViews.view(node, after)] as const;
     try {
-      return Object.values(options.nodeSteps ?? {}).every((holds) => holds(...views));
+      return Object.values(options.nodeSteps ?? {}).every((holds) => holds(views[0], views[1]));
     } catch {
       return false;
     }

@@ -1,3 +1,4 @@
+import { largest } from "../extremes.ts";
 import { count } from "../report/console.ts";
 import { actionText } from "../trace/text.ts";
 import { show } from "../trace/show.ts";
@@ -10,7 +11,7 @@ export function labelLines({ labels }: ValencyFindings): readonly string[] {
     return [name, count(initial), count(states)];
   });
   const all = [["possible decisions", "initial states", "all states"] as const, ...rows];
-  const widths = [0, 1, 2].map((column) => Math.max(...all.map((row) => row[column]?.length ?? 0)));
+  const widths = [0, 1, 2].map((column) => largest(all.map((row) => row[column]?.length ?? 0)));
   return all.map(([name, initial, states]) =>
     [name.padEnd(widths[0] ?? 0), initial.padStart(widths[1] ?? 0), states.padStart(widths[2] ?? 0)].join("  "),
   );

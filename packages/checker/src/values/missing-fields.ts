@@ -87,6 +87,7 @@ export class MissingFields {
 
   watchNow<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown): void {
     try {
+      // oxlint-disable-next-line spread/arguments -- the arguments of one call
       call(...this.watched(copyOf(inputs, "same"), reader));
     } catch {
       // Some functions can't take these views, such as structuredClone. The other calls show the errors that count.

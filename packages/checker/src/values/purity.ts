@@ -4,6 +4,8 @@
  * happen. Results are cached, so in a large search actual calls are rare, and it costs next to nothing.
  */
 
+// oxlint-disable spread/arguments -- only the arguments of one call are passed on to another
+
 import type { Table } from "../engine/table.ts";
 import { hasDrawn } from "./chance.ts";
 import { copyOf, holdsBytes, keptCopyOf, withOwnBytes } from "./copy.ts";

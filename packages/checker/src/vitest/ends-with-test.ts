@@ -18,6 +18,7 @@ export function endsWithTest<Given extends readonly unknown[]>(
 ): (this: InTest, ...given: Given) => Promise<MatcherResult> {
   return function inTest(this: InTest, ...given: Given): Promise<MatcherResult> {
     let hasEnded = false;
+    // oxlint-disable-next-line spread/arguments -- the arguments of one call
     const result = matcher.call(this, ...given).finally(() => {
       hasEnded = true;
     });

@@ -63,6 +63,7 @@ const checkHoldOptions = fields<HoldOptions>({
 const checkCounterexample = fields<Counterexample>({
   parameters: each(anything),
   property: text,
+  // oxlint-disable-next-line spread/arguments -- a few fixed words
   kind: oneOf(...PROPERTY_KINDS),
   steps: list,
 });
