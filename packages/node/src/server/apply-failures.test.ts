@@ -1,8 +1,10 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { FakeClock } from "../shell/fake-clock.ts";
 import { put } from "../store/testing/requests.ts";
 import { once } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
 import { withApplyFailures } from "./apply-failures.ts";
+import { open, turn } from "./testing/replication-rig.ts";
 
 /** The store, except that it fails to apply one command with `error`. */
 function failing(error: Error): { readonly machine: typeof once; readonly told: unknown[] } {
@@ -27,6 +29,30 @@ describe("a command that can't be applied", () => {
   });
 
   test.each([
+    ["a number out of range", () => Buffer.alloc(1).writeUInt8(256)],
+    ["a place outside of a buffer", () => Buffer.alloc(1).readUInt32LE()],
+    ["a wrong type", () => Buffer.from(null as never)],
+  ])("because it passes %s to Node does not end a member", async (_, mistake) => {
+    const clock = new FakeClock();
+    const member = open({ clock, commandsMax: 1_000 });
+    onTestFinished(() => member.stop());
+    member.begin();
+    while (member.view.commitIndex === 0) {
+      clock.advance(50);
+      await turn();
+    }
+    const apply = vi.spyOn(once, "apply").mockImplementationOnce(() => mistake() as never);
+    onTestFinished(() => apply.mockRestore());
+    expect(await member.propose(put("poison", "1"))).toMatchObject({ ok: false, error: "applyFailed" });
+    expect(await member.propose(put("next", "1"))).toMatchObject({ ok: true });
+  });
+
+  test.each([
+    ["database", Object.assign(new Error("MDB_PANIC"), { code: -30_795 })],
+    [
+      "memory for a string",
+      Object.assign(new Error("Failed to allocate memory"), { code: "ERR_MEMORY_ALLOCATION_FAILED" }),
+    ],
     ["disk", Object.assign(new Error("EIO: i/o error, read"), { code: "EIO" })],
     ["memory", new RangeError("Array buffer allocation failed")],
   ])("because of this member's %s ends the member, since the others apply it", (_, error) => {

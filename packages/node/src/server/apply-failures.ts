@@ -33,7 +33,17 @@ export function withApplyFailures(
   };
 }
 
-/** Errors of the system and of native modules have a code; V8's error for missing memory has none. */
+/** Node's codes for wrong arguments, which are the same at all members. */
+const ARGUMENT_CODES: ReadonlySet<unknown> = new Set([
+  "ERR_BUFFER_OUT_OF_BOUNDS",
+  "ERR_INVALID_ARG_TYPE",
+  "ERR_INVALID_ARG_VALUE",
+  "ERR_OUT_OF_RANGE",
+  "ERR_STRING_TOO_LONG",
+]);
+
+/** Errors of the system and of native modules have other codes; V8's error for missing memory has none. */
 function isOfThisMember(error: Error): boolean {
-  return error instanceof StorageError || "code" in error || /allocation failed/i.test(error.message);
+  if (error instanceof StorageError || /allocation failed/i.test(error.message)) return true;
+  return "code" in error && !ARGUMENT_CODES.has(error.code);
 }
