@@ -180,11 +180,17 @@ describe("the state is saved", () => {
   });
 });
 
-test("the entries that a follower lacks are kept, up to ten times the usual length", () => {
+test.each([
+  { limit: "ten times the commands", commands: 20_000, bytes: Infinity, cut: [200_000, 196_000] },
+  { limit: "100,000 commands, if that is more", commands: 100, bytes: Infinity, cut: [100_000, 99_980] },
+  { limit: "twice the bytes", commands: 100, bytes: 100_000, cut: [2_000, 1_980] },
+])("the entries that a follower lacks are kept, up to $limit", ({ commands, bytes, cut }) => {
+  const compaction = new Compaction({ commands, bytes, kept: 0.2, changedBytes: Infinity });
+  expect(cuts(compaction, 200_000, "x".repeat(92), 99)[0]).toEqual(cut);
+});
+
+test("the entries that it has are not kept", () => {
   const limits = { commands: 100, bytes: Infinity, kept: 0.2, changedBytes: Infinity };
-  expect(cuts(new Compaction(limits), 999, "", 99)).toEqual([]);
-  const [[at, of] = [0, 0]] = cuts(new Compaction(limits), 1_001, "", 99);
-  expect([at, of]).toEqual([1_000, 980]);
   expect(cuts(new Compaction(limits), 130, "", 100)).toEqual([[120, 100]]);
 });
 

@@ -25,6 +25,8 @@ export type CompactionLimits = {
  * need another snapshot.
  */
 const HELD_TIMES = { commands: 10, bytes: 2 };
+/** Frequent snapshots don't make a transfer shorter, so this many commands may always stay if their bytes fit. */
+const HELD_COMMANDS_MIN = 100_000;
 
 /**
  * A log whose commands no member needs from this one is cut once their size is so many times what it keeps. Each full garbage
@@ -178,7 +180,8 @@ export class Compaction {
     const isUnused = isAlone || (chosen.checkpoint.applied <= shared && log.bytes >= bytes * kept * SHARED_TIMES);
     const isEarly = isUnused && log.commands > chosen.checkpoint.chunks.length;
     if (!isEarly && log.commands < commands * share && log.bytes < bytes * share) return null;
-    const isLong = log.commands >= commands * HELD_TIMES.commands || log.bytes >= bytes * HELD_TIMES.bytes;
+    const heldCommands = Math.max(commands * HELD_TIMES.commands, HELD_COMMANDS_MIN);
+    const isLong = log.commands >= heldCommands || log.bytes >= bytes * HELD_TIMES.bytes;
     if (chosen.checkpoint.applied > needed && !isLong) return null;
     this.#cut = countOf(chosen);
     this.#marks = this.#marks.slice(1);

@@ -241,3 +241,15 @@ test("a follower that is sending its snapshot does not cut its log early", async
   expect(await firstCut(null, 0, 29_999)).toMatchObject({ after: 1_050 });
   expect(await firstCut(null, 0, 30_000)).toMatchObject({ after: 100 });
 });
+
+test("the log is kept for a follower that lags, until it no longer answers", async () => {
+  const { saver, clock } = busy();
+  const follower = (isActive: boolean) => [{ node: nodeId("b"), match: 0, isActive }];
+  for (let at = 0; at < 100; at++) saver.onApplied("command");
+  saver.saveIfDue(() => ({ applied: 100, chunks: [] }), follower(true), Infinity);
+  await new Promise((resolve) => setImmediate(resolve));
+  for (let at = 0; at < 100; at++) saver.onApplied("command");
+  expect(saver.cut(follower(true))).toBe(null);
+  clock.advance(3_000);
+  expect(saver.cut(follower(false))).toMatchObject({ applied: 100 });
+});
