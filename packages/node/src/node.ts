@@ -135,6 +135,11 @@ async function start<S extends Signature>(
     sync: options.sync,
     onCorrupt,
     onLost: onCorrupt,
+    onWeakLock: (reason) =>
+      log.warn(
+        { reason },
+        "another container could open the data directory too, and damage it: install flock (util-linux or busybox), and use a file system with locks",
+      ),
   });
   let recording: Recording<S> | null = null;
   try {

@@ -1,6 +1,6 @@
-/** A member whose data directory is changed while it runs. */
+/** A member whose data directory is changed while it runs, or can't be locked. */
 
-import { readdirSync, renameSync, rmSync } from "node:fs";
+import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { Etcd3 } from "etcd3";
 import { afterAll, expect, test } from "vitest";
@@ -20,6 +20,17 @@ test("a member ends if its database is deleted", async () => {
   const { code, stderr } = await member.ended;
   expect([code, stderr]).toEqual([EXIT.storage, expect.stringMatching(/"fatal".*deleted\S+ was deleted/)]);
 });
+
+test.runIf(process.platform === "linux")(
+  "a member warns if it can't lock its directory against other containers",
+  async () => {
+    writeFileSync(workplace.path("flock"), "#!/bin/sh\necho No locks available >&2\nexit 1\n", { mode: 0o700 });
+    const member = workplace.start(await words("unlocked"), { PATH: workplace.path(".") });
+    await served(member);
+    member.child.kill("SIGTERM");
+    expect((await member.ended).stderr).toMatch(/"warn".*"reason":"No locks available".*another container/);
+  },
+);
 
 test("a signal while it ends does not hide the reason", async () => {
   const member = workplace.start(await words("signalled"));

@@ -18,12 +18,15 @@ import { lockName } from "./name-lock.ts";
 
 export type Lock = { release(): Promise<void> };
 
+/** Called if `flock` is missing or fails, so that there is only the lock by name. */
+export type OnWeakLock = (reason: string) => void;
+
 /** @throws StorageError `locked` if it is held */
-export async function lock(directory: string): Promise<Lock> {
+export async function lock(directory: string, onWeak?: OnWeakLock): Promise<Lock> {
   const name = await lockName(directory);
   if (name === null) throw inUse(directory);
   try {
-    const file = lockFile(directory);
+    const file = lockFile(directory, onWeak);
     const release = async (): Promise<void> => {
       if (file !== null) closeSync(file);
       await name.release();
@@ -41,9 +44,9 @@ function inUse(directory: string): StorageError {
 }
 
 /** The open and locked directory, or null if it can't be locked. */
-function lockFile(directory: string): number | null {
+function lockFile(directory: string, onWeak?: OnWeakLock): number | null {
   if (process.platform === "win32") return null;
-  return process.platform === "darwin" ? openLocked(directory) : lockByCommand(directory);
+  return process.platform === "darwin" ? openLocked(directory) : lockByCommand(directory, onWeak);
 }
 
 /** `O_EXLOCK`, for which Node has no name. */
@@ -58,7 +61,7 @@ function openLocked(directory: string): number {
   }
 }
 
-function lockByCommand(directory: string): number | null {
+function lockByCommand(directory: string, onWeak?: OnWeakLock): number | null {
   let file: number;
   try {
     file = openSync(directory, "r");
@@ -68,9 +71,13 @@ function lockByCommand(directory: string): number | null {
   // A service may have a path with nothing but Node in it.
   const env = { ...process.env, PATH: [process.env["PATH"], "/usr/bin", "/bin"].filter(Boolean).join(":") };
   // The file has the number 3 there. If the lock is taken, the command prints nothing; all other errors have a message.
-  const { status, stderr } = spawnSync("flock", ["-x", "-n", "3"], { env, stdio: ["ignore", "ignore", "pipe", file] });
+  const { status, stderr, error } = spawnSync("flock", ["-x", "-n", "3"], {
+    env,
+    stdio: ["ignore", "ignore", "pipe", file],
+  });
   if (status === 0) return file;
   closeSync(file);
   if (status === 1 && stderr.length === 0) throw inUse(directory);
+  onWeak?.(error?.message ?? (stderr.toString().trim() || "flock has failed"));
   return null;
 }

@@ -14,7 +14,7 @@ import { HeldFiles } from "./held-files.ts";
 import { JournaledDatabase } from "./journal/journaled.ts";
 import type { Layout } from "./layout.ts";
 import { lock } from "./lock.ts";
-import type { Lock } from "./lock.ts";
+import type { Lock, OnWeakLock } from "./lock.ts";
 import { foundIn, highestNumber, joinedIn } from "./found.ts";
 import { keepPrivate } from "./modes.ts";
 import { PageStore } from "./page-store.ts";
@@ -36,6 +36,7 @@ export type StorageOptions<D> = {
   readonly onCorrupt?: (error: StorageError) => void;
   /** Called soon after the database or a journal was deleted or replaced. The node has to stop then too. */
   readonly onLost?: (error: StorageError) => void;
+  readonly onWeakLock?: OnWeakLock;
 };
 
 export type Storage<D> = {
@@ -92,7 +93,7 @@ const CACHE_BYTES = 64 * 1024 * 1024;
 
 /** @throws StorageError */
 export async function openStorage<D>(options: StorageOptions<D>): Promise<Storage<D>> {
-  const held = await holdDirectory(options.directory);
+  const held = await holdDirectory(options.directory, options.onWeakLock);
   try {
     return await openHeld(options, () => held.release());
   } catch (error) {
@@ -102,9 +103,9 @@ export async function openStorage<D>(options: StorageOptions<D>): Promise<Storag
 }
 
 /** Creates the directory if it does not exist, and takes its lock. @throws StorageError (by rejection) */
-export async function holdDirectory(directory: string): Promise<Lock> {
+export async function holdDirectory(directory: string, onWeakLock?: OnWeakLock): Promise<Lock> {
   makeDirectory(directory);
-  return await lock(directory);
+  return await lock(directory, onWeakLock);
 }
 
 /** Opens a directory whose lock the caller has. Closing calls `release`. @throws StorageError (by rejection) */
