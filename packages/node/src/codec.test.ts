@@ -82,7 +82,7 @@ test("more names than the cache has are still written once each", () => {
 });
 
 test("a name is not predicted from one that has left the cache", () => {
-  const many = Object.fromEntries(Array.from({ length: 11_000 }, (_, number) => [`field ${number}`, number]));
+  const many = Object.fromEntries(Array.from({ length: 11_000 }, (_, number) => [`name ${number}`, number]));
   encode([many, { a: 1, b: 1 }, { a: 1 }]);
   const records = [{ b: 1 }, { c: 1, b: 1 }];
   expect(decode(encode(records))).toStrictEqual(records);
