@@ -18,6 +18,9 @@ import { PeerError } from "./types.ts";
 import type { PeerStatus } from "./types.ts";
 import { readFailure, readMessage, readNumbered } from "./handshake.ts";
 
+/** The number of addresses to try in one turn. Each may fail at once, and a client can give more than fit on the stack. */
+const TURN_URLS = 100;
+
 type State =
   | { readonly type: "idle" }
   | { readonly type: "connecting"; readonly dialled: Dialled; readonly url: string; readonly since: number }
@@ -365,7 +368,8 @@ export class Channel {
       this.#options.onChange(false);
     } else {
       this.#url += 1;
-      this.#connect();
+      if (this.#url % TURN_URLS !== 0) this.#connect();
+      else this.#state = { type: "waiting", timer: setTimeout(() => this.#connect(), 0), error };
     }
   }
 

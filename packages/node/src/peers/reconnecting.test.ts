@@ -93,3 +93,11 @@ test("a member is told that messages may have been lost once others can arrive a
   await until(() => losses.length > 0);
   expect(losses).toEqual([b.id]);
 });
+
+test("a peer is reached at its last address, although more of them fail at once than calls fit on the stack", async () => {
+  const a = await openMember("a");
+  const b = await openMember("b");
+  b.peers.setPeer(a.id, []);
+  a.peers.setPeer(b.id, [...Array<string>(20_000).fill(b.url.replace("http:", "https:")), b.url]);
+  await until(() => isConnected(a, b));
+});
