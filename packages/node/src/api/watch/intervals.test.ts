@@ -39,3 +39,24 @@ test("the tree finds the same intervals around a key as a search through all of 
     { numRuns: 500 },
   );
 });
+
+test("the same additions give each tree another shape, so that no client can make one deep", () => {
+  // A search compares the interval with each node on its way.
+  const depths = () => {
+    const tree = new IntervalTree<number>();
+    const starts = Array.from({ length: 200 }, (_, at) => `${at}`);
+    for (const start of starts) tree.add({ start, end: "z" }, 0);
+    return starts.map((start) => {
+      let looks = 0;
+      tree.get({
+        get start() {
+          looks += 1;
+          return start;
+        },
+        end: "z",
+      });
+      return looks;
+    });
+  };
+  expect(depths()).not.toEqual(depths());
+});

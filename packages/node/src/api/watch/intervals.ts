@@ -1,5 +1,6 @@
 /** Ranges of keys as intervals, and a tree that finds the intervals that contain a key. */
 
+import { randomInt } from "node:crypto";
 import type { Bytes, KeyRange } from "../../store/types.ts";
 
 /** Greater than every key: keys consist of code units up to 255. */
@@ -31,7 +32,8 @@ type Node<Value> = {
  */
 export class IntervalTree<Value> {
   #root: Node<Value> | null = null;
-  #seed = 1;
+  /** A client that knew the priorities could add intervals in an order that makes the tree too deep for the stack. */
+  #seed = randomInt(1, 2 ** 31);
 
   add(interval: Interval, value: Value): void {
     this.#root = this.#added(this.#root, interval, value);
