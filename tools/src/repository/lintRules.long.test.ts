@@ -12,7 +12,9 @@ const REPOSITORY = fileURLToPath(new URL("../../..", import.meta.url));
 const CONFIGURATION = [
   ".oxlintrc.json",
   "tools/lint-core.mjs",
+  "tools/lint-recursion.mjs",
   "tools/lint-spread.mjs",
+  "tools/recursion-bounds.json",
   "tsconfig.base.json",
   "packages/core/tsconfig.json",
 ];
@@ -119,6 +121,26 @@ test("a list spread into arguments is rejected where it may be long", () => {
   );
 
   expect([...broken].filter(([, rules]) => rules.includes("spread(arguments)")).map(([file]) => file)).toEqual(shipped);
+});
+
+test("recursion is rejected unless its bound is listed", () => {
+  const rejected = {
+    "packages/core/src/direct.ts": "export function a(): void { a(); }",
+    "packages/node/src/mutual.ts": "export const a = (): void => b(); function b(): void { a(); }",
+    "packages/node/src/method.ts": "export class A { a(): void { this.#b(); } #b(): void { this.a(); } }",
+    "packages/node/src/passed.ts": "export function a(): void { [1].map(a); }",
+    "packages/node/src/within.ts": "export function a(): void { [1].some(() => a()); }",
+    "packages/core/src/plain/same.ts": "export function sizeOf(): void { sizeOf(); }",
+  };
+  const broken = brokenRules({
+    ...rejected,
+    "packages/core/src/plain/size.ts": "export function sizeOf(): void { sizeOf(); }",
+    "packages/node/src/later.ts": "export function a(): void { setTimeout(() => a()); }",
+    "packages/node/src/private.ts": "export class A { a(): void { this.#a(); } #a(): void {} }",
+  });
+
+  const files = [...broken].filter(([, rules]) => rules.includes("recursion(bounded)")).map(([file]) => file);
+  expect(files).toEqual(Object.keys(rejected));
 });
 
 test("an import cycle is rejected", () => {

@@ -41,8 +41,8 @@ export class LeaderWatch {
     const open = (stream: ServerStream, context: Parameters<typeof method.open>[1]): StreamHandler => {
       if (!requiresLeader(context)) return method.open(stream, context);
       this.#streams.add(stream);
-      const open = (): StreamHandler => method.open(stream, context);
-      const handler = this.#isCurrent && this.#backend.leader !== null ? open() : this.#held(stream, open);
+      const begin = (): StreamHandler => method.open(stream, context);
+      const handler = this.#isCurrent && this.#backend.leader !== null ? begin() : this.#held(stream, begin);
       const closed = (): void => {
         this.#streams.delete(stream);
         handler.closed();
