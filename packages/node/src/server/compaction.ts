@@ -158,7 +158,7 @@ export class Compaction {
 
   /**
    * The saved state that should replace the beginning of the log now, or null. Some followers need the log after the index
-   * `needed`: it stays until it is `HELD_TIMES` as long as usual. Without other members (`isAlone`) the log is only needed for
+   * `needed`: it stays up to `HELD_TIMES` and `HELD_COMMANDS_MIN`. Without other members (`isAlone`) the log is only needed for
    * the next start. Then it is cut at the last saved state, since it takes memory and time at that start: sooner than usual if it
    * has more commands than the state has chunks, which a cut has to list. So is a large log, if no member is known to lack
    * entries up to the index `shared`.

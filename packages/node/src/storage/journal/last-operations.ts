@@ -31,6 +31,7 @@ export async function lastOperationsIn(entries: readonly Buffer[]): Promise<read
 export class LastOperations {
   readonly #places = new Map<string, Place>();
 
+  /** The number of different keys so far. */
   get count(): number {
     return this.#places.size;
   }
