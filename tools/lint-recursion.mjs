@@ -55,8 +55,15 @@ const bounded = {
           calls.push({ node: called, from: nameOf(caller), to: calledName(called) });
         }
       },
-      "Program:exit": () => {
+      "Program:exit": (program) => {
         const known = listedFor(context.filename);
+        for (const name of known) {
+          if (calls.some(({ from, to }) => from === name && reachedFrom(to).has(name))) continue;
+          context.report({
+            node: program,
+            message: `${name} does not call itself: remove it from tools/recursion-bounds.json.`,
+          });
+        }
         for (const { node, from, to } of calls) {
           const reached = reachedFrom(to);
           if (!reached.has(from) || known.some((one) => reached.has(one) && reachedFrom(one).has(from))) continue;

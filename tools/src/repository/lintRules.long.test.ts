@@ -123,14 +123,16 @@ test("a list spread into arguments is rejected where it may be long", () => {
   expect([...broken].filter(([, rules]) => rules.includes("spread(arguments)")).map(([file]) => file)).toEqual(shipped);
 });
 
-test("recursion is rejected unless its bound is listed", () => {
+test("recursion is rejected unless its bound is listed, and so is a listed bound without recursion", () => {
   const rejected = {
     "packages/core/src/direct.ts": "export function a(): void { a(); }",
     "packages/node/src/mutual.ts": "export const a = (): void => b(); function b(): void { a(); }",
     "packages/node/src/method.ts": "export class A { a(): void { this.#b(); } #b(): void { this.a(); } }",
     "packages/node/src/passed.ts": "export function a(): void { [1].map(a); }",
     "packages/node/src/within.ts": "export function a(): void { [1].some(() => a()); }",
-    "packages/core/src/plain/same.ts": "export function sizeOf(): void { sizeOf(); }",
+    "packages/core/src/plain/same.ts":
+      "export function sizeOf(): void { sizeOf(); } export function isSame(): void { isSame(); }",
+    "packages/core/src/plain/fault.ts": "export function faultAt(): void {}",
   };
   const broken = brokenRules({
     ...rejected,
