@@ -11,8 +11,13 @@ type Subject = ReturnType<Spec["build"]>;
  * something else. The counts are those of the last search.
  *
  * @param explore runs a spec once
+ * @param expected a property whose violation is a success, and so must not hide a failure
  */
-export async function findAllViolations(spec: Spec, explore: (spec: Spec) => Promise<RunResult>): Promise<RunResult> {
+export async function findAllViolations(
+  spec: Spec,
+  explore: (spec: Spec) => Promise<RunResult>,
+  expected?: string,
+): Promise<RunResult> {
   const violated: PropertyResult[] = [];
   let seconds = 0;
   for (;;) {
@@ -30,12 +35,14 @@ export async function findAllViolations(spec: Spec, explore: (spec: Spec) => Pro
     }
     const others = result.properties.filter((property) => !violated.some((other) => keyOf(property) === keyOf(other)));
     // Unlike a function that fails, that leaves the violations as they are.
-    const failure = violated.length > 0 && result.failure?.isOfSecondSearch === true ? null : result.failure;
+    const isDoubt = result.failure?.isOfSecondSearch === true && violated.some(({ name }) => name !== expected);
+    const failure = isDoubt ? null : result.failure;
     const isViolated = violated.length > 0 && failure === null;
     return {
       ...result,
       seconds,
       failure,
+      ...(isDoubt ? { needsMessagesAgain: true } : {}),
       verdict: isViolated ? "violated" : result.verdict,
       properties: [...violated, ...others],
     };

@@ -65,9 +65,11 @@ export function reasonOf(result: RunResult, { exitCode, differences }: Outcome):
     .join(" ");
 }
 
-/** The counts that are equal in every run. Several threads may find a violation earlier or later, so other counts vary. */
-function countsOf({ workers }: RunResult, isBroken: boolean): readonly ("distinct" | "generated" | "depth")[] {
-  return isBroken && workers > 1 ? ["depth"] : ["distinct", "generated", "depth"];
+/** The counts that a run has in common with the manifest's. Several threads, or symmetry, find a violation earlier or later in its level. */
+function countsOf(result: RunResult, isBroken: boolean): readonly ("distinct" | "generated" | "depth")[] {
+  const { isVariant = false, isCounted = true } = result.reduction ?? {};
+  if (isVariant && !isCounted) return [];
+  return isBroken && (result.workers > 1 || isVariant) ? ["depth"] : ["distinct", "generated", "depth"];
 }
 
 function withReducedCounts({ verdict, property, reduced }: Expectation): Expectation {

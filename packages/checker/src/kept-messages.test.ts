@@ -14,6 +14,7 @@ import { search } from "./explore/search.ts";
 import { CONSUMING_STATES_MAX, judgeAgain } from "./kept-messages.ts";
 import { collected } from "./report/console.ts";
 import { reportProperties } from "./report/text.ts";
+import { warningsOf } from "./report/warnings.ts";
 import { open, run } from "./run.ts";
 import { spec } from "./spec.ts";
 import { runInParts } from "./testing/in-parts.ts";
@@ -165,6 +166,24 @@ test("a violation stays the result if all are searched for", async () => {
   const unsafe = early({ quiescent: { done }, always: { idle: (s) => !done(s) } });
   const result = await findAllViolations(spec({ about: "unsafe", build: () => unsafe }), (own) => run(own.build({})));
   expect(result).toMatchObject({ verdict: "violated", failure: null });
+  expect(warningsOf(result)).toEqual([expect.stringContaining("consumes: true")]);
+});
+
+test("a violation that is expected does not hide the failure", async () => {
+  const build = () => early({ quiescent: { done }, always: { idle: (s) => !done(s) } });
+  const result = await findAllViolations(spec({ about: "unsafe", build }), (own) => run(own.build({})), "idle");
+  expect(result.verdict).toBe("failed");
+  expect(result.failure?.error.message).toMatch(/^done can fail/);
+});
+
+test("the failure names the state to which its loop returns", async () => {
+  const tick: Effect<Counter> = { type: "setTimer", timer: "tick" };
+  // Only a second `go` ends the change between 1 and -1.
+  const next = (n: number, { type }: Input<Counter>): number =>
+    type === "timeout" ? (Math.abs(n) === 1 ? -n : n) : n === 0 ? 1 : DONE;
+  const { failure } = await run(lone(next, { eventually: { done }, network: { duplication: "unlimited" } }, [tick]));
+  expect(failure?.error.message).toMatch(/^and those after state 2 again for ever/);
+  expect(failure?.trace.at(-1)?.state).toEqual(failure?.trace[1]?.state);
 });
 
 describe("the property has a note if the second search has no verdict", () => {

@@ -100,7 +100,7 @@ function marked(result: RunResult, second: readonly PropertyResult[]): RunResult
 /** A violation in the second search is a failure, since its trace is not one of the spec's own model and could not be replayed. */
 function failed(result: RunResult, { name, kind, trace, ending }: PropertyResult): RunResult {
   const isLoop = ending !== undefined && ending.loop < (trace?.length ?? 0) - 1;
-  const when = isLoop ? `and those after state ${ending.loop + 1} again for ever, ` : "";
+  const when = isLoop ? `and those after state ${ending.loop} again for ever, ` : "";
   const what = kind === "deadlock" ? "there is a deadlock" : `${name} can fail`;
   const error = new Error(
     `${when}${what}, unless a message that was delivered arrives once more. The model lets it, but a network need not. ${ADVICE}`,

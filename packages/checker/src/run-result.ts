@@ -76,6 +76,8 @@ export interface RunResult extends Progress {
   readonly fieldOrders?: OrdersOfPart;
   /** Set if the second search was left out, since a property has read the messages. One of several searches may not notice that. */
   readonly readsMessages?: true;
+  /** Set in place of a failure of the second search, if violations of other properties are the result. */
+  readonly needsMessagesAgain?: true;
   /**
    * The observers on which only the number of states has depended. Only in a brief result for a cluster, and not after a failure, nor
    * with reductions, workers, a checkpoint or a disk.

@@ -206,7 +206,7 @@ async function runOne(
   const result =
     workers > 1
       ? await runTogether({ title, files, parameters, limits }, workers, onProgress, signal)
-      : await (options.continue === true ? findAllViolations(spec, explore) : explore(spec));
+      : await (options.continue === true ? findAllViolations(spec, explore, expect?.property) : explore(spec));
   console.clearProgress();
   const outcome = judge(result, options.continue === true ? withoutCounts(expect) : expect);
   if (isInTable) reportModelLine(console, title, expect, result, outcome);

@@ -22,6 +22,11 @@ export interface ReductionReport {
   readonly off: readonly string[];
   /** Whether the states that were explored stand for known numbers of states, so that the counts are those of the full space. */
   readonly isCounted: boolean;
+  /**
+   * Set if symmetry was used, if only for a while, or a limit on depth has switched reductions off. Of a manifest's counts, only those
+   * of the whole space can be compared then.
+   */
+  readonly isVariant?: true;
 }
 
 /** The result of a search as paths through the full system. */
@@ -51,6 +56,7 @@ export class Reduction {
   /** Those of the search that is going on, if equivalent local states count as one there. */
   #deadHere: DeadMessages | null = null;
   #symmetry: SymmetryReduction | null;
+  readonly #beganWithSymmetry: boolean;
   /** Why symmetry is off, if it is wanted and off. */
   #withoutSymmetry: readonly string[];
   readonly #off: string[] = [];
@@ -90,6 +96,7 @@ export class Reduction {
     this.#fullFirst = fullFirst;
     const obstacle = typeof symmetry === "string" ? symmetry : (symmetry?.obstacle ?? null);
     this.#symmetry = typeof symmetry === "string" || obstacle !== null ? null : symmetry;
+    this.#beganWithSymmetry = this.#symmetry !== null;
     this.#withoutSymmetry = obstacle === null ? [] : [`${SYMMETRY}: ${obstacle}`];
     this.#dead = isSymmetryAlone ? null : this.#deadMessagesOf(system);
     if (this.#dead === null || !(system instanceof ClusterSystem)) return;
@@ -103,7 +110,9 @@ export class Reduction {
     const on = this.#pruned === null ? symmetry : [DEAD_MESSAGES, ...(shortcuts?.on ?? []), ...symmetry];
     const isSmall = this.#dead !== null && !this.#isLarge && this.#off.length === 0;
     const off = isSmall ? [`${DEAD_MESSAGES}: a search of few states is faster in full`] : this.#off;
+    const isVariant = this.#beganWithSymmetry || (this.#pruned !== null && this.#limits.depthMax !== undefined);
     return {
+      ...(isVariant ? { isVariant } : {}),
       on,
       off: [
         ...off,

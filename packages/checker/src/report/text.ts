@@ -164,7 +164,7 @@ function placesOf(cause: unknown): readonly string[] {
   return theirs.slice(0, PLACES_MAX);
 }
 
-/** Prints each action's counts. Only a complete search shows that an action is never enabled. */
+/** Prints each action's counts. Only a complete search with all messages shows that an action is never enabled. */
 export function reportActions(console: Console, result: RunResult): void {
   const { actions } = result;
   const rows = actions.map(({ name, taken, found }) => [name, count(taken), count(found), count(taken - found)]);
@@ -178,9 +178,10 @@ export function reportActions(console: Console, result: RunResult): void {
       .map((cell, column) => (column === 0 ? cell.padEnd(widths[0] ?? 0) : cell.padStart(widths[column] ?? 0)))
       .join("  ");
   console.report(console.colors.dim(`  ${line(header)}`));
+  const mark = result.reduction?.isCounted === false ? "not taken in this reduced search" : "never enabled";
   for (const [index, row] of rows.entries()) {
     const never = actions[index]?.taken === 0 && isComplete(result);
-    console.report(`  ${never ? console.colors.yellow(`${line(row)}  never enabled`) : line(row)}`);
+    console.report(`  ${never ? console.colors.yellow(`${line(row)}  ${mark}`) : line(row)}`);
   }
 }
 
