@@ -1,6 +1,7 @@
 /** Replaces a member by a new one, as when a machine is replaced: planned, or because its disk is lost. */
 
 import { rmSync } from "node:fs";
+import { errorText } from "@quorate/core/words";
 import { abilitiesOf } from "@quorate/node";
 import { z } from "zod";
 import type { EtcdClient } from "./client.ts";
@@ -19,6 +20,9 @@ const LEAVE_MS = 60_000;
 
 const added = z.object({ member: z.object({ ID: z.string() }) });
 
+/** A member that was added, with its id in the API. */
+type Newcomer = { readonly name: string; readonly url: string; readonly ID: string };
+
 export async function changeMembers(
   stage: Stage,
   { whom, order, returns, ms }: Extract<Fault, { readonly type: "churn" }>,
@@ -32,10 +36,30 @@ export async function changeMembers(
     if (returns) await returnWithoutData(stage, old);
   }
   if (order !== "newFirst") await remove(stage, old);
-  const name = await add(stage, old);
+  const newcomer = await add(stage, old);
   await wait(ms);
   if (order === "newFirst") await remove(stage, old);
-  cluster.replace(old, name);
+  cluster.replace(old, newcomer.name);
+  await checkQuorum(stage, newcomer);
+}
+
+/** The list of members may be right while the voters are not. That only shows when the smallest majority has to do without the others. */
+async function checkQuorum(stage: Stage, { name, url, ID }: Newcomer): Promise<void> {
+  const { cluster, note, complain } = stage;
+  // The answer to a change may have been lost. This one changes nothing, and is answered once the voters have followed the list.
+  await askOthers(stage, [name], (client) => client.member("MemberUpdate", { ID, peerURLs: [url] }));
+  const minority = cluster.names.filter((other) => other !== name).slice(0, Math.floor((cluster.names.length - 1) / 2));
+  note(`  kill -9 ${minority.join(", ")}, so that the vote of ${name} is needed`);
+  await Promise.all(minority.map((other) => cluster.kill(other)));
+  try {
+    await askOthers(stage, [], (client) => client.put("quorum", name));
+  } catch (error) {
+    complain(
+      `${cluster.running.join(", ")} are a majority of the members, and take no write: ${errorText(error)}`,
+      "quorum",
+    );
+  }
+  await Promise.all(minority.map((other) => cluster.start(other)));
 }
 
 /** A member that comes back with an empty disk may have promised anything, so the others must refuse it. */
@@ -73,7 +97,7 @@ async function endOfStart({ cluster }: Stage, name: string): Promise<Ending | nu
 }
 
 /** A new member is first a learner, and votes once it has caught up. Some protocols have no learners. */
-async function add(stage: Stage, old: string): Promise<string> {
+async function add(stage: Stage, old: string): Promise<Newcomer> {
   const { cluster, note } = stage;
   const { name, url } = await cluster.prepareJoining();
   const { hasLearners } = abilitiesOf(cluster.protocol);
@@ -89,7 +113,7 @@ async function add(stage: Stage, old: string): Promise<string> {
     if (!(await isLearner(client, ID))) return;
     await client.member("MemberPromote", { ID });
   });
-  return name;
+  return { name, url, ID };
 }
 
 async function remove(stage: Stage, name: string): Promise<void> {

@@ -201,7 +201,7 @@ export class EtcdClient {
   }
 
   async member(
-    method: "MemberAdd" | "MemberRemove" | "MemberPromote" | "MemberList",
+    method: "MemberAdd" | "MemberRemove" | "MemberPromote" | "MemberUpdate" | "MemberList",
     request: object,
   ): Promise<unknown> {
     return await this.#call("Cluster", method, request);

@@ -21,6 +21,7 @@ export type Judge =
   | "powerLoss"
   | "traffic"
   | "membership"
+  | "quorum"
   | "ending"
   | "progress"
   | "recording";

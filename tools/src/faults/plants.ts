@@ -41,6 +41,8 @@ export type PlantName =
   | "unflushedFiles"
   | "repeatedSends"
   | "forgivenLoss"
+  | "lastingLearners"
+  | "lastingVoters"
   | "unfinishedLeases"
   | "skippedKeys"
   | "hastyJournal";
@@ -257,6 +259,30 @@ export const PLANTS: { readonly [name in PlantName]: Plant } = {
     file: "admission/rules.ts",
     find: `return isOnly ? null : "otherDirectory";`,
     replace: "return null;",
+  },
+  lastingLearners: {
+    about: "a learner that is promoted gets no vote",
+    judge: "quorum",
+    load: ["registers"],
+    faults: [{ type: "churn", whom: 1, order: "oldFirst", returns: false, ms: 100 }],
+    file: "server/reconfiguration.ts",
+    find: "export function membershipOf(members: readonly Member[]): Membership {",
+    replace: `const first = new Map();
+export function membershipOf(listed) {
+  for (const member of listed) if (!first.has(member.id)) first.set(member.id, member);
+  const members = listed.map(({ id }) => first.get(id));`,
+  },
+  lastingVoters: {
+    about: "a member that is removed still counts for the quorum",
+    judge: "quorum",
+    load: ["registers"],
+    faults: [{ type: "churn", whom: 1, order: "lost", returns: false, ms: 100 }],
+    file: "server/reconfiguration.ts",
+    find: "export function membershipOf(members: readonly Member[]): Membership {",
+    replace: `const ever = new Map();
+export function membershipOf(listed) {
+  for (const member of listed) ever.set(member.id, member);
+  const members = [...ever.values()];`,
   },
   unfinishedLeases: {
     about: "the end of a lease with many keys leaves the last of them",

@@ -13,5 +13,7 @@ export const WAITING_RUNS: readonly (readonly PlantName[])[] = [
   ["wallTimers"],
   ["endlessLeases", "noReason"],
   ["forgottenLeases", "unfinishedLeases"],
+  ["lastingLearners"],
+  ["lastingVoters"],
   ["hastyJournal"],
 ];
