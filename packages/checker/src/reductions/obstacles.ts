@@ -21,3 +21,22 @@ export function reasonAgainstPruning(system: System): string | null {
   if (system.deadlock === "forbidden" && loss !== 0) return "a state in which only they can be lost is not a deadlock";
   return null;
 }
+
+/** Why all states must be expanded; null if covered ones need not be. A run only ends where nothing is left to happen. */
+export function reasonAgainstCovering({ quiescent: [claim], deadlock }: ClusterSystem): string | null {
+  if (claim !== undefined) return `${claim.name} is about the ends of runs`;
+  return deadlock === "forbidden" ? "deadlocks are forbidden" : null;
+}
+
+/** Why no observer may be paused, or null. A step that changes only a history shows that a state is not quiescent. */
+export function reasonAgainstPausing({ observers, quiescent: [claim] }: ClusterSystem): string | null {
+  return claim === undefined || observers.length === 0 ? null : `${claim.name} is about the ends of runs`;
+}
+
+/** Why equivalent local states can't count as one, or null. */
+export function reasonAgainstMerging(system: ClusterSystem): string | null {
+  const [claim] = system.step;
+  if (claim !== undefined) return `${claim.name} is about whole transitions`;
+  if ((system.options.persistence ?? "synchronous") !== "synchronous") return "effects may wait for the disk";
+  return reasonAgainstCovering(system);
+}

@@ -101,7 +101,10 @@ export class Reduction {
     this.#dead = isSymmetryAlone ? null : this.#deadMessagesOf(system);
     if (this.#dead === null || !(system instanceof ClusterSystem)) return;
     if (limits.depthMax === undefined) this.#shortcuts = new Shortcuts(system, this.#symmetry !== null);
-    else this.#shortened = ["immediate restarts and covered states: with them, a violation may lie deeper"];
+    else
+      this.#shortened = ["immediate restarts and covered states", "unread histories and equivalent local states"].map(
+        (names) => `${names}: with them, a violation may lie deeper`,
+      );
   }
 
   get report(): ReductionReport {

@@ -4,6 +4,7 @@ import type { ClusterSystem } from "../cluster/system.ts";
 import type { StatePredicate } from "../engine/system.ts";
 import { CoveredStates } from "./covered-states.ts";
 import { EquivalentLocals } from "./equivalent-locals.ts";
+import { reasonAgainstCovering, reasonAgainstMerging, reasonAgainstPausing } from "./obstacles.ts";
 import { reasonAgainstRestarts, Restarts } from "./restarts.ts";
 import { UnreadHistories } from "./unread-histories.ts";
 
@@ -22,19 +23,25 @@ export class Shortcuts {
   readonly equivalents: EquivalentLocals | null;
   /** Why restarts are not immediate. */
   #without: readonly string[];
+  /** Why others are off from the beginning. */
+  readonly #unsound: readonly string[];
 
   /** @param isSymmetric whether states that differ only in names count as one */
   constructor(system: ClusterSystem, isSymmetric = false) {
     const reason = reasonAgainstRestarts(system);
     this.restarts = reason === null ? new Restarts(system) : null;
-    this.#without = reason === null || reason === "" ? [] : [`${RESTARTS}: ${reason}`];
-    // A state is only quiescent, or a deadlock, if nothing is left to happen.
-    const isAboutEnds = system.quiescent.length > 0 || system.deadlock === "forbidden";
-    this.covered = isAboutEnds ? null : new CoveredStates(system);
+    this.#without = said(RESTARTS, reason);
+    const againstCovering = reasonAgainstCovering(system);
+    this.covered = againstCovering === null ? new CoveredStates(system) : null;
     this.unread = new UnreadHistories(system);
-    const mayDiffer = isAboutEnds || isSymmetric || system.step.length > 0 || isSlow(system);
+    const againstMerging = isSymmetric ? "symmetry is used" : reasonAgainstMerging(system);
     const isAfterRestart = (node: number, local: number): boolean => this.restarts?.leadsTo(node, local) === true;
-    this.equivalents = mayDiffer ? null : new EquivalentLocals(system, isAfterRestart);
+    this.equivalents = againstMerging === null ? new EquivalentLocals(system, isAfterRestart) : null;
+    this.#unsound = [
+      ...said(COVERED, againstCovering),
+      ...said(UNREAD, reasonAgainstPausing(system)),
+      ...said(EQUIVALENT, againstMerging),
+    ];
   }
 
   /** Whether a property has read late in the search what does not count there. */
@@ -53,7 +60,8 @@ export class Shortcuts {
   }
 
   get off(): readonly string[] {
-    return this.#without;
+    const read = this.equivalents?.areRead === true ? said(EQUIVALENT, "a property reads nodes") : [];
+    return [...this.#without, ...this.#unsound, ...read];
   }
 
   /** Begins a search. @param always the properties to evaluate in the states that are left out */
@@ -76,7 +84,6 @@ export class Shortcuts {
   }
 }
 
-/** Whether a crash may lose what a node has not written yet. */
-function isSlow({ options }: ClusterSystem): boolean {
-  return (options.persistence ?? "synchronous") !== "synchronous";
+function said(reduction: string, reason: string | null): readonly string[] {
+  return reason === null || reason === "" ? [] : [`${reduction}: ${reason}`];
 }

@@ -8,6 +8,7 @@ import type { ObserverSlot } from "../cluster/histories.ts";
 import type { ClusterSystem } from "../cluster/system.ts";
 import { partOf } from "../engine/reads.ts";
 import { partsRead } from "./lasting-properties.ts";
+import { reasonAgainstPausing } from "./obstacles.ts";
 
 /** The names of the observers on which nothing in a search has depended so far, apart from the number of states. */
 export function unreadIn(system: ClusterSystem): readonly string[] {
@@ -41,9 +42,8 @@ export class UnreadHistories {
 
   /** Begins a search. Until `end`, the paused observers see no events. */
   begin(): void {
-    const { observers, historyAt, histories, quiescent } = this.#system;
-    // A step that changes only such a history shows that a state is not quiescent.
-    if (quiescent.length > 0) return;
+    const { observers, historyAt, histories } = this.#system;
+    if (reasonAgainstPausing(this.#system) !== null) return;
     const read = partsRead(this.#system);
     // A history with one value multiplies no states.
     const isUseless = ({ table }: ObserverSlot, index: number): boolean =>

@@ -23,6 +23,8 @@ export interface Comparison {
   readonly isReduced: boolean;
   /** The reductions that were on in the end. */
   readonly on: readonly string[];
+  /** Why others were off. */
+  readonly off: readonly string[];
 }
 
 /**
@@ -35,14 +37,7 @@ export function compareReduced(subject: Cluster, statesMax: number, withSymmetry
   const full = new Explorer(systemOf(subject), { statesMax });
   while (!full.done) full.advance(100);
   if (full.ending?.type === "limit") return null;
-  const system = systemOf(subject);
-  const symmetry = withSymmetry ? symmetryReduction(subject, system) : null;
-  const reduction = new Reduction(system, {}, symmetry, false, 1);
-  let explorer = reduction.begin();
-  while (!explorer.done) {
-    explorer.advance(100);
-    explorer = reduction.follow(explorer);
-  }
+  const { reduction, explorer } = searchReduced(subject, withSymmetry);
   const { ending } = explorer;
   if (ending?.type === "failed" && ending.error instanceof AsymmetryError) return null;
   const [expected, found] = [verdictOf(full), verdictOf(reduction.findings(explorer))];
@@ -64,7 +59,21 @@ export function compareReduced(subject: Cluster, statesMax: number, withSymmetry
     reduced: explorer.distinct,
     isReduced: on.length > 0,
     on,
+    off,
   };
+}
+
+/** Explores a cluster with reductions from its first state on. */
+export function searchReduced(subject: Cluster, withSymmetry = true): { reduction: Reduction; explorer: Explorer } {
+  const system = systemOf(subject);
+  const symmetry = withSymmetry ? symmetryReduction(subject, system) : null;
+  const reduction = new Reduction(system, {}, symmetry, false, 1);
+  let explorer = reduction.begin();
+  while (!explorer.done) {
+    explorer.advance(100);
+    explorer = reduction.follow(explorer);
+  }
+  return { reduction, explorer };
 }
 
 function verdictOf({ ending, reached }: Pick<Explorer, "ending" | "reached">): Verdict {
