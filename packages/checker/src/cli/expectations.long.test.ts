@@ -64,6 +64,14 @@ test("with symmetry, an expected violation has only its depth compared", async (
   expect(await codeOf("breaking:only", "--symmetry")).toBe(EXIT.expectation);
 });
 
+test("merge does not take a search that a limit has ended for a violation", async () => {
+  greetings("limited", "() => true");
+  await place.check("run", "limited", "--max-states", "5", "--results", "limited.json");
+  const { code, stdout } = await place.check("merge", "limited.json");
+  expect(stdout).toContain("Not all searches have ended: 0 of 1");
+  expect(code).toBe(EXIT.incomplete);
+});
+
 test("with --continue, an expected violation does not hide a property that needs a message twice", async () => {
   place.write(
     "specs/twice/spec.ts",

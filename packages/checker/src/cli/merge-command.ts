@@ -120,7 +120,8 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     return gravest([code, EXIT.incomplete]);
   }
   const machines = new Set(all.map(({ part }) => part)).size;
-  const verdict = code === EXIT.ok ? green("All hold") : red("Not all hold");
+  const otherwise = code === EXIT.incomplete ? yellow("Not all searches have ended") : red("Not all hold");
+  const verdict = code === EXIT.ok ? green("All hold") : otherwise;
   console.report(
     `\n${verdict}: ${good} of ${first.size} came out as expected, in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}.`,
   );
