@@ -31,13 +31,14 @@ test("a search that is killed again and again finds the same in the end", async 
   expect(existsSync(file)).toBe(false);
 });
 
-test("a checkpoint of other sources or parameters is refused, and so are several models or workers", async () => {
+test("a checkpoint of other sources, parameters or seeds is refused, and so are several models or workers", async () => {
   await workplace.check("run", "grid.ts", "--max-depth", "3", "--checkpoint", "begun");
   const refused = async (...words: readonly string[]): Promise<readonly unknown[]> => {
     const { stderr, code } = await workplace.check("run", ...words, "--checkpoint", "begun");
     return [code, /(?:differs in its|--checkpoint) [^;.,]*/.exec(stderr)?.[0]];
   };
   expect(await refused("grid.ts", "--set", "size=4")).toEqual([EXIT.load, "differs in its parameters"]);
+  expect(await refused("grid.ts", "--seed", "1")).toEqual([EXIT.load, "differs in its seed"]);
   // From another folder, the sources are the same.
   const { code } = await workplace.checkIn("specs", [
     "run",

@@ -9,6 +9,7 @@ import type { RunOptions } from "./run-command.ts";
 test.each<[RunOptions, string]>([
   [{ reduce: true, workers: 2 }, "--reduce works with one worker only, and without --checkpoint and --disk."],
   [{ symmetry: true, checkpoint: "file" }, "--symmetry works with one worker only, and without"],
+  [{ continue: true, workers: 2 }, "--continue works with one worker only."],
   [{ disk: import.meta.filename }, "There is no folder "],
   [{ disk: `${import.meta.filename}/below` }, "There is no folder "],
   [{ disk: "missing" }, "There is no folder missing for --disk."],
@@ -39,4 +40,13 @@ test("properties of whole runs: a model is explored in one place, and the user i
   expect(() => needsOnePlace(console, "counting", build, { checkpoint: "file" })).toThrow(
     "counting can't be saved, since ends is about whole runs: run it without --checkpoint.",
   );
+});
+
+test.each<[string, Partial<Cluster["options"]>]>([
+  ["leadsTo", { leadsTo: { ends: [() => true, () => true] } }],
+  ["alwaysPossible", { alwaysPossible: { ends: () => true } }],
+])("%s needs one place too", (_, claims) => {
+  const console = { ...openConsole(false), note: () => undefined };
+  const build = (): Cluster => cluster({ ...countingCluster().options, ...claims });
+  expect(needsOnePlace(console, "counting", build, { workers: 2 })).toBe(true);
 });

@@ -193,3 +193,11 @@ test.each([-1, 9_000_000_000])("a file with the size %i is refused", async (size
   expect(stderr).toContain("has no results of quorate-check");
   expect(code).toBe(EXIT.load);
 });
+
+test("parts of different divisions of the same work are not joined", async () => {
+  await workplace.check("run", "counter.ts", "--shard", "1/2", "--results", "half.json");
+  await workplace.check("run", "counter.ts", "--shard", "2/3", "--results", "third.json");
+  const { stderr, code } = await workplace.check("merge", "half.json", "third.json");
+  expect(stderr).toContain("third.json and half.json are not parts of the same whole");
+  expect(code).toBe(EXIT.load);
+});
