@@ -1,6 +1,7 @@
 /** Properties of whole runs of a cluster, case by case; worked out by hand. */
 
 import { expect, test } from "vitest";
+import { model, value } from "../model/model.ts";
 import { collected } from "../report/console.ts";
 import { reportProperties } from "../report/text.ts";
 import { run } from "../run.ts";
@@ -81,4 +82,18 @@ test("the goal stays possible if a node may restart, and not if it has stopped",
   const [lost] = (await run(greeters({}, { ...possible, faults: { crashStop: 1 } }))).properties;
   expect(lost).toMatchObject({ verdict: "violated" });
   expect(lost?.trace?.map(({ action }) => action?.name)).toEqual([undefined, "stop"]);
+});
+
+const deaf = model({ heard: value(false) }, { actions: (action) => ({ wait: action(() => undefined) }) });
+
+test.each<[string, Options]>([
+  ["always", { always: { deaf: (s) => !s.node("ben").disk.heard } }],
+  ["step", { step: { deaf: (_, after) => !after.node("ben").disk.heard } }],
+  ["step", { nodeSteps: { deaf: (_, after) => !after.disk.heard } }],
+  ["refines", { refines: { deaf: { model: deaf, as: (s) => ({ heard: s.node("ben").disk.heard }) } } }],
+  ["quiescent", { quiescent: { deaf: (s) => !s.node("ben").disk.heard } }],
+  ["deadlock", { deadlock: "forbidden" }],
+])("a property of whole runs does not hide a violation of another kind: %s (%#)", async (kind, options) => {
+  const { properties } = await run(greeters({}, { ...heard, ...options }));
+  expect(properties.filter(({ verdict }) => verdict === "violated")).toMatchObject([{ kind }]);
 });

@@ -205,3 +205,12 @@ test.each<readonly [string, Partial<ModelOptions<Door>>, RegExp]>([
 ])("%s is an error", (_, options, message) => {
   expect(() => door(options)).toThrow(message);
 });
+
+test.each([0, 15, 16, 31, 32])("each of 33 properties has its own verdict: number %d breaks", async (broken) => {
+  const numbers = Array.from({ length: 33 }, (_, number) => number);
+  const eventually = Object.fromEntries(numbers.map((number) => [`goal${number}`, () => number !== broken]));
+  const { properties } = await run(door({ eventually, fairness: "weak" }));
+  expect(properties.filter(({ verdict }) => verdict !== "holds")).toMatchObject([
+    { name: `goal${broken}`, verdict: "violated" },
+  ]);
+});
