@@ -27,6 +27,7 @@ import { MISSPELT, misspeltCounter } from "../testing/misspelt.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { Checkpoints } from "./checkpoints.ts";
+import { readArrays, writeArrays } from "./file.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-checkpoint-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -352,4 +353,22 @@ test("a checkpoint that can't be removed does not cost the result", async () => 
   };
   const { verdict, fileFaults } = await run(countingCluster({ always: { blocks } }), { checkpoint });
   expect([verdict, fileFaults]).toEqual(["violated", [expect.stringContaining("can't be removed")]]);
+});
+
+test("a checkpoint of another version is refused", async () => {
+  const checkpoint = place();
+  await run(countingCluster(), { depthMax: 2, checkpoint });
+  const { head, arrays } = readArrays(checkpoint.file, (saved) => saved as object);
+  writeArrays(checkpoint.file, { ...head, format: "quorate-check checkpoint 1" }, arrays);
+  await expect(run(countingCluster(), { checkpoint })).rejects.toThrow("is not a checkpoint of this version");
+});
+
+test("a search whose states are on the disk keeps its last checkpoint from before that", async () => {
+  const checkpoint = place();
+  await run(countingCluster(), { depthMax: 2, checkpoint });
+  const saved = readFileSync(checkpoint.file);
+  const onDisk = await run(countingCluster(), { depthMax: 4, checkpoint, disk: { folder, statesInMemory: 1 } });
+  expect(onDisk).toMatchObject({ limit: "max-depth", notSaved: "a search on the disk is not saved" });
+  expect(readFileSync(checkpoint.file).equals(saved)).toBe(true);
+  expect(countsOf(await run(countingCluster(), { checkpoint }))).toEqual(countsOf(await run(countingCluster())));
 });

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { model, value } from "../index.ts";
 import { systemOf } from "../subject.ts";
+import { traceOfPath } from "./path.ts";
 import { Runs } from "./runs.ts";
 import { shortened } from "./shorten.ts";
 
@@ -21,4 +22,24 @@ test("a path loses the steps that have nothing to do with its fault", () => {
   while (runs.fault === null) runs.advance();
   expect(runs.path.length).toBeGreaterThan(11);
   expect(shortened(system, runs.path, runs.fault)).toHaveLength(11);
+});
+
+test("a path keeps a step without which it would leave the constraint", () => {
+  const system = systemOf(
+    model(
+      { isOpen: value(false), count: value(0) },
+      {
+        actions: (action) => ({
+          open: action(() => ({ isOpen: true })),
+          count: action(({ count }) => ({ count: count + 1 })),
+        }),
+        constraint: ({ isOpen, count }) => isOpen || count === 0,
+        always: { isSmall: ({ count }) => count < 2 },
+      },
+    ),
+  );
+  const runs = new Runs(system, 1_000, 1);
+  while (runs.fault === null) runs.advance();
+  const trace = traceOfPath(system, shortened(system, runs.path, runs.fault));
+  expect(trace.map(({ action }) => action?.name)).toEqual([undefined, "open", "count", "count"]);
 });
