@@ -83,6 +83,20 @@ describe.each(["any", "equal"] as const)("with phases %s", (phases) => {
     expect(ending).toMatch(/nothing more has to happen/);
   });
 
+  test("nor need one whose messages never let its timer fire", async () => {
+    const [ping, pong] = [send("bob", "ping"), send("bob", "pong")];
+    const bob = { start: [set("alarm"), ping], "own ping": [pong], "own pong": [ping] };
+    const eventually: Options["eventually"] = { fires: (s) => !s.node("bob").up };
+    expect(await alarm({ bob }, { synchrony, faults: { crashStop: 1 }, eventually })).toMatch(/may repeat for ever/);
+  });
+
+  test("a liar's messages don't count as time before the cluster is synchronous", async () => {
+    const bob = { start: [set("tick")], tick: [set("wait")], wait: [set("alarm")], beat: [send("bob", "note")] };
+    const constraint: Options["constraint"] = (s) => s.messages.length <= 1;
+    const later = { timers: { tick: 1, wait: 1, alarm: 3 }, phases };
+    expect(await alarm({ ada, bob }, { synchrony: later, faults, constraint })).toBe("holds");
+  });
+
   test("a node that is down need not restart", async () => {
     const ending = await alarm({ bob: { start: [set("alarm")] } }, { synchrony, faults: { crashRecovery: 1 } });
     expect(ending).toMatch(/nothing more has to happen/);
