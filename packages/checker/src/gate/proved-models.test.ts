@@ -47,3 +47,11 @@ test("a name is not proved if another property of that name fails", async () => 
   proved.add(expected, { parameters: {}, result: await run(twice), breaksUnedited: false });
   expect(isProved(proved.of({ type: "mutant", files, mutant }), {}, "small")).toBe(false);
 });
+
+test("a property of whole runs that is violated is not proved, although all states were seen", async () => {
+  const proved = new ProvedModels();
+  const options = { ...counter.options, fairness: "weak", eventually: { ends: () => false } } as const;
+  proved.add(expected, { parameters: {}, result: await run({ ...counter, options }), breaksUnedited: false });
+  const models = proved.of({ type: "mutant", files, mutant });
+  expect([isProved(models, {}, "small"), isProved(models, {}, "ends")]).toEqual([true, false]);
+});

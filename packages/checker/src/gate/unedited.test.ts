@@ -3,6 +3,7 @@ import type { Protocol, Signature } from "@quorate/core";
 import { expect, test, vi } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
 import type { ClusterOptions } from "../cluster/cluster.ts";
+import { EXIT, UserError } from "../exit.ts";
 import { runSpec } from "../run-spec.ts";
 import { spec } from "../spec.ts";
 import type { Spec } from "../spec.ts";
@@ -95,4 +96,14 @@ test("a spec that rejects the mutant's parameters has no result", async () => {
   });
   expect(await isQuicklyCleared(rejecting, 9, [], search)).toBe(false);
   expect(await searchUnedited(rejecting, {}, search)).toBeNull();
+});
+
+test("any other error of the search is passed on", async () => {
+  const error = new UserError(EXIT.evaluation, "it can't be explored");
+  await expect(searchUnedited(counters({}), {}, () => Promise.reject(error))).rejects.toBe(error);
+});
+
+test("an observer that is not paused still sees its events", async () => {
+  const always: Options["always"] = { noCrash: ({ history }) => history.crashes === 0 };
+  expect(await isCleared({ always, faults: { crashStop: 1 } })).toBe(false);
 });
