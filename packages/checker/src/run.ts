@@ -263,7 +263,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   if (fault !== null) throw new SubjectError(fault, true);
   const runs = recorded === null ? [] : judgedRuns(system, recorded, explorer, end + GRACE_MILLISECONDS);
   const found = resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
-  // What a function has read before it failed is not noted.
+  // What a function has read is not noted if it has never returned.
   const tellsReads = limits.isBrief === true && isAlone && reduction === null && found.failure === null;
   const oddOptions = oddOptionsOf(subject);
   const result: RunResult = {

@@ -35,6 +35,8 @@ export type Given = "kept" | "reverse" | "same" | "watched";
 export class Recorder {
   /** Counts evaluations. A list is valid only in the evaluation for which it was created. */
   evaluation = 0;
+  /** The parts of a state that the last evaluation has read, also if it has failed. See `partOf`. */
+  parts = 0;
   readonly places: EqualPlaces = new EqualPlaces();
   /** Null if nothing is to be warned of. */
   readonly missingFields: MissingFields | null;
@@ -69,6 +71,7 @@ export class Recorder {
     }
     const expected = this.#guide?.expected() ?? null;
     if (expected?.asksAs(read) === true) read.share(expected);
+    this.parts |= read.part;
     const key = read.ask();
     this.#guide?.follow(key);
     this.#log.push({ read, key });
@@ -134,6 +137,7 @@ export class Recorder {
   ): { readonly result: T; readonly log: Log } {
     const log: Taken[] = [];
     this.evaluation++;
+    this.parts = 0;
     this.#log = log;
     this.#guide = guide;
     this.#given = given;

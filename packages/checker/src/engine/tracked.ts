@@ -119,8 +119,7 @@ export class Tracked<R, Kept = R> {
         const begun = notesPlaces ? performance.now() : 0;
         const first = this.#run(this.#remembers ? this.#tree.guide() : null, "kept", notesPlaces ? "noted" : "ignored");
         const { isShared } = places;
-        this.#lastParts = 0;
-        for (const { read } of first.log) this.#lastParts |= read.part;
+        this.#lastParts = this.#recorder.parts;
         this.#parts |= this.#lastParts;
         const path = pathOf(first, this.#lastParts);
         this.#sample.count(path);
@@ -143,6 +142,8 @@ export class Tracked<R, Kept = R> {
     try {
       return attempt(this.name, [], () => this.#recorder.record(this.name, this.#call, guide, given, places));
     } catch (error) {
+      // It may have failed on a part that a reduction has changed, since no function had read that.
+      if (!(error instanceof Restart)) this.#parts |= this.#recorder.parts;
       if (error instanceof ImpureError && error.input === "") throw this.#impure(error.what);
       throw error;
     }

@@ -52,6 +52,10 @@ test.each<[string, View, expected: string]>([
       always: { never: (s) => encode(view(s)) !== last },
     });
     compareReduced(never, STATES_MAX);
+
+    // The strongest invariant holds, though the search may have evaluated it in states that are out of reach.
+    const reachable = (s: ClusterState<Automaton>): boolean => all.has(encode(view(s)));
+    compareReduced(automata(random.tables, { ...random.options, always: { reachable } }), STATES_MAX);
   });
   await assertUntilEnough(showsAll, RUNS, (samples) => expect(reduced).toBeGreaterThan((samples * RUNS) / 10));
 });

@@ -5,7 +5,7 @@ import { describe, expect, test } from "vitest";
 import type { ClusterState } from "../cluster/cluster.ts";
 import { automata, lateClient, neverSeen } from "../testing/automaton.ts";
 import type { Automata, AutomataOptions, Automaton } from "../testing/automaton.ts";
-import { compareReduced } from "../testing/reduced.ts";
+import { compareReduced, searchReduced } from "../testing/reduced.ts";
 import { send, set } from "../testing/scripted.ts";
 
 type Case = readonly [condition: string, Automata, AutomataOptions];
@@ -162,4 +162,45 @@ describe("equivalent local states", () => {
       { clients, faults, nodeSteps: { claim: ({ state }, { up }) => up || state?.volatile !== "tails" } },
     ]),
   ])("%s", isFound);
+});
+
+describe("a property that would throw in a state that only the reduced search has does not fail", () => {
+  const tables: Automata = { ada: { "new go": ["GONE", send("bob", "ping")] }, bob: {} };
+
+  test.each<[string, (s: ClusterState<Automaton>) => boolean]>([
+    ["without a dead message", (s) => s.messages.length === 1],
+    ["with the history of a paused observer", (s) => s.history["seen"] === 1],
+  ])("%s", (_, isReal) => {
+    const claim = (s: ClusterState<Automaton>): boolean => {
+      if (hasGone(s) && !isReal(s)) throw new Error("There is no such state.");
+      return true;
+    };
+    const subject = automata(tables, { ...neverSeen(["wait new"]), always: { claim } });
+    expect(compareReduced(subject, 10_000)?.verdict.violated).toBeNull();
+  });
+});
+
+describe("a property of node steps that throws at a restart", () => {
+  const crashing = (node: string) =>
+    automata(
+      { ada: goes, bob: {} },
+      {
+        faults: { crashRecovery: 1, mayCrash: [nodeId(node)] },
+        nodeSteps: {
+          claim: ({ up, disk }) => {
+            if (!up && disk === "GONE") throw new Error("Ada restarts.");
+            return true;
+          },
+        },
+      },
+    );
+
+  test("ends the search with a path", () => {
+    const { reduction, explorer } = searchReduced(crashing("ada"));
+    expect(reduction.findings(explorer).ending).toMatchObject({ type: "failed", path: { length: 6 } });
+  });
+
+  test("does not fail if that node never crashes", () => {
+    expect(compareReduced(crashing("bob"), 10_000)?.verdict.violated).toBeNull();
+  });
 });

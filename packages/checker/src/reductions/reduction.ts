@@ -7,6 +7,7 @@ import type { ActionCount, Ending, Limits } from "../engine/limits.ts";
 import { REMAINDER } from "../engine/reads.ts";
 import type { StatePredicate, System } from "../engine/system.ts";
 import type { SymmetryReduction } from "../symmetry/index.ts";
+import { enterLastStep } from "../trace/trace.ts";
 import { DeadMessages } from "./dead-messages.ts";
 import type { EquivalentLocals } from "./equivalent-locals.ts";
 import { fullPath } from "./full-path.ts";
@@ -194,6 +195,10 @@ export class Reduction {
       return this.#explore(true);
     }
     // First, since a violation may exist only because of an unsound shortcut.
+    if (ending !== null && ending.type !== "limit" && ending.path.length > 0 && this.#pruned !== null) {
+      enterLastStep(this.#pruned, ending.path);
+      shortcuts.restarts?.lookAtEnd();
+    }
     const isRefuted = this.#system instanceof ClusterSystem && shortcuts.giveUp(this.#system);
     if (isRefuted || shortcuts.wereMisread) return this.#explore(true);
     if (ending !== null && ending.type !== "limit") {

@@ -87,6 +87,21 @@ test("a property that reads a node only late in the search is found broken while
   expect(compared?.verdict).toMatchObject({ violated: "isUp", violatedAt: 5 });
 });
 
+test("a restart that an observer hears only after a crash does not make up a violation", () => {
+  const down: Options["observers"] = {
+    events: {
+      initial: [],
+      observe: (history, { type, node }) => (type === "crash" ? [node] : type === "start" ? [] : history),
+    },
+  };
+  const always: Options["always"] = { areDown: (s) => s.history.events.every((node) => !s.node(node).up) };
+  const subject = counters({ observers: down, always });
+  expect(compareReduced(subject, 1_000)).toMatchObject({
+    verdict: { violated: null },
+    on: ["dead messages", "covered states"],
+  });
+});
+
 test("a violation after a crash that no observer hears any more has a trace", () => {
   const disturbed: Options["observers"] = {
     events: { initial: [], observe: (history, { type }) => (type === "start" ? history : ["disturbed"]) },

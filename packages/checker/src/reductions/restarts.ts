@@ -135,6 +135,19 @@ export class Restarts {
     }
   }
 
+  /**
+   * Checks the state at `to`, in which a search has ended before `look` came to it. If an observer hears a restart that led there, the
+   * full system has no such state.
+   */
+  lookAtEnd(): void {
+    const { to, historyAt, histories } = this.#system;
+    const own = histories.idOf(to.words, to.at + historyAt);
+    for (let node = 0; node < this.#nodes; node++) {
+      const restart = this.#restartTo(node, to.words[to.at + node] as number);
+      if (restart !== 0 && this.#isHeard(restart, own)) this.isRefuted = true;
+    }
+  }
+
   /** Begins to note the states that were looked at, by all that the results depend on: nodes, histories, and what properties read. */
   #lookAtParts(): void {
     const { nodeNames, historyAt, conditionsAt } = this.#system;
@@ -159,13 +172,23 @@ export class Restarts {
   #evaluate(restart: number): void {
     const { from, to, historyAt, histories } = this.#system;
     from.notes.histories ||= histories.idOf(from.words, from.at + historyAt);
-    if (histories.after(from.notes.histories, restart) !== from.notes.histories) this.isRefuted = true;
+    if (this.#isHeard(restart, from.notes.histories)) this.isRefuted = true;
     if (this.#evaluator === null) return;
     to.words = this.#words;
     to.at = 0;
     to.length = from.length;
     if (this.#evaluator.judge(this.#isFirst).violated !== null) this.isRefuted = true;
     this.#isFirst = false;
+  }
+
+  /** Whether a restart changes these histories. An error counts as a change: a search without this reduction shows whether it can happen. */
+  #isHeard(restart: number, histories: number): boolean {
+    try {
+      return this.#system.histories.after(histories, restart) !== histories;
+    } catch (error) {
+      if (error instanceof SpecError) return true;
+      throw error;
+    }
   }
 
   #restartTo(node: number, local: number): number {
@@ -188,18 +211,18 @@ export class Restarts {
     if (value.status !== "up") return 0;
     const down = table.intern({ status: "down", disk: diskOf(value) });
     try {
-      // The node may never restart from this disk, so an error is not the protocol's.
+      // The node may never restart from this disk, so an error of the protocol or of a property does not count.
       const changed = outcomes.preview(node, down, outcomes.happenings.value(this.#restart));
       if (changed === null || table.find(changed.local) !== local) return 0;
+      const outcome = outcomes.happen(node, down, this.#restart);
+      const { records } = outcomes;
+      const at = outcome * RECORD;
+      const isSilent = records[at + SENDS_FROM] === records[at + SENDS_TO] && records[at + IS_BROKEN] === 0;
+      return isSilent ? outcome : 0;
     } catch (error) {
       if (error instanceof SpecError) return 0;
       throw error;
     }
-    const outcome = outcomes.happen(node, down, this.#restart);
-    const { records } = outcomes;
-    const at = outcome * RECORD;
-    const isSilent = records[at + SENDS_FROM] === records[at + SENDS_TO] && records[at + IS_BROKEN] === 0;
-    return isSilent ? outcome : 0;
   }
 }
 
