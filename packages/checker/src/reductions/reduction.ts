@@ -43,6 +43,11 @@ const SYMMETRY = "symmetry";
 /** Why a declared symmetry may be of no use. */
 const MIXED_EFFECTS = "effects wait for the disk in an order that does not follow from names alone";
 
+const OFF_WITH_DEPTH_MAX: readonly string[] = [
+  "immediate restarts and covered states: with them, a violation may lie deeper",
+  "unread histories and equivalent local states: with them, a violation may lie deeper",
+];
+
 /** After a message was wrongly taken for dead, the search goes on to learn more, until it has found so many times more states. */
 const LEARNING = 4;
 /** So many states are explored without leaving out messages first: a small search ends there, and is faster so. */
@@ -102,10 +107,7 @@ export class Reduction {
     this.#dead = isSymmetryAlone ? null : this.#deadMessagesOf(system);
     if (this.#dead === null || !(system instanceof ClusterSystem)) return;
     if (limits.depthMax === undefined) this.#shortcuts = new Shortcuts(system, this.#symmetry !== null);
-    else
-      this.#shortened = ["immediate restarts and covered states", "unread histories and equivalent local states"].map(
-        (names) => `${names}: with them, a violation may lie deeper`,
-      );
+    else this.#shortened = OFF_WITH_DEPTH_MAX;
   }
 
   get report(): ReductionReport {
