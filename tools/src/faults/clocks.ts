@@ -14,6 +14,7 @@ const TOLERANCE_MS = 800;
 export class Clocks {
   readonly #directory: string;
   readonly #library: string;
+  #lastJump = "";
 
   /** `directory` gets a file for each member. */
   constructor(directory: string, library: string) {
@@ -48,6 +49,10 @@ export class Clocks {
     { seconds, stops }: { readonly seconds: number; readonly stops: boolean },
     cluster: Cluster,
   ): Promise<void> {
+    // A script repeats its faults. Clocks that stand still would advance each time, and timers that wrongly use them would fire.
+    const jump = JSON.stringify([names, seconds, stops]);
+    if (jump === this.#lastJump) return;
+    this.#lastJump = jump;
     const stoppedAt = stops ? Math.floor(Date.now() / 1_000) + seconds : null;
     for (const name of names) {
       const file = this.#file(name);
