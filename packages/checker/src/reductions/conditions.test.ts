@@ -139,7 +139,7 @@ describe("immediate restarts", () => {
 
 describe("covered states", () => {
   test.each<Case>([
-    ["a last request in vain comes before a deadlock", { ada: {} }, { deadlock: "forbidden" }],
+    ["a last request that changes nothing comes before a deadlock", { ada: {} }, { deadlock: "forbidden" }],
     ["the same before the end of a run", { ada: {} }, { quiescent: { claim: () => false } }],
     ["a last request only sends something", { ada: { "new go": ["new", send("bob", "go")] }, bob: goes }, bobStays],
   ])("%s", isFound);
@@ -172,7 +172,7 @@ describe("a property that would throw in a state that only the reduced search ha
     ["with the history of a paused observer", (s) => s.history["seen"] === 1],
   ])("%s", (_, isReal) => {
     const claim = (s: ClusterState<Automaton>): boolean => {
-      if (hasGone(s) && !isReal(s)) throw new Error("There is no such state.");
+      if (hasGone(s) && !isReal(s)) throw new Error("This state is out of reach.");
       return true;
     };
     const subject = automata(tables, { ...neverSeen(["wait new"]), always: { claim } });

@@ -158,4 +158,8 @@ test("a search of limited depth finds all violations that are as near", () => {
     explorer = reduction.follow(explorer);
   }
   expect(reduction.findings(explorer).ending).toMatchObject({ type: "violated", name: "isLit" });
+  expect(reduction.report.off).toEqual([
+    "immediate restarts and covered states: with them, a violation may lie deeper",
+    "unread histories and equivalent local states: with them, a violation may lie deeper",
+  ]);
 });
