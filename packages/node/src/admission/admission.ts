@@ -31,6 +31,8 @@ export type AdmissionOptions = {
   readonly hasHeardOfOther?: (member: MemberId, directory: string) => boolean;
   /** Whether the cluster's members never change. */
   readonly isFixed?: boolean;
+  /** Whether a new directory only begins a cluster together with all `others`. */
+  readonly waitsForAll?: boolean;
   /** Called when the directory begins to take part, but not if it did from the start. */
   readonly onAdmitted: () => void;
   /** Called with the lists that have come so far, while they are not enough. */
@@ -52,6 +54,8 @@ export class Admission {
   readonly #listings = new Map<MemberId, Listing>();
   /** The members whose data don't belong to the same history. */
   readonly #mismatched = new Set<MemberId>();
+  /** Whether all members that have answered were founding, so that nothing shows that the cluster has begun. */
+  #isAmongFounders = true;
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
@@ -109,6 +113,7 @@ export class Admission {
     this.#meet(other);
     if (this.isAdmitted) return null;
     this.#support.set(of, wasFounding);
+    this.#isAmongFounders &&= other.standing === "founding";
     this.#review();
     // The other member takes part, but did not begin together with this one, so there is a history already.
     if (this.#record.standing === "founding" && other.standing === "admitted" && !wasFounding) {
@@ -127,7 +132,7 @@ export class Admission {
     }
     this.#listings.set(by, listing);
     this.#review();
-    if (!this.isAdmitted) this.#options.onWaiting(this.#listings);
+    if (!this.isAdmitted && !this.#isHeldBack) this.#options.onWaiting(this.#listings);
   }
 
   /** The same as `onAnswer` if there was an error instead. Only an earlier version may lack an answer. */
@@ -147,6 +152,11 @@ export class Admission {
 
   get #firstVoters(): readonly MemberId[] {
     return [this.#options.self, ...this.#options.others];
+  }
+
+  /** Whether the support of a majority is not enough. Four new directories of five could otherwise admit each other. */
+  get #isHeldBack(): boolean {
+    return this.#options.waitsForAll === true && this.#record.standing === "founding" && this.#isAmongFounders;
   }
 
   #introduction(): Introduction {
@@ -204,10 +214,11 @@ export class Admission {
 
   #review(): void {
     if (this.isAdmitted) return;
-    const { others } = this.#options;
+    const { others, waitsForAll = false } = this.#options;
     const founding = others.filter((id) => this.#support.get(id) === true).length;
     const recorded = new Map([...this.#listings].filter(([id]) => this.#support.has(id)));
-    if (!isFounder(this.#record.standing, others.length, founding) && !isSupported(recorded)) return;
+    const isJoining = !this.#isHeldBack && isSupported(recorded);
+    if (!isFounder(this.#record.standing, others.length, founding, waitsForAll) && !isJoining) return;
     this.#change({ standing: "admitted" });
     this.#options.onAdmitted();
   }

@@ -7,6 +7,7 @@ import { protocolNames } from "../protocols/index.ts";
 import { foundCluster } from "../server/bootstrap.ts";
 import { restoreMember } from "../server/restore.ts";
 import { membersOf } from "../store/index.ts";
+import { put } from "../store/testing/requests.ts";
 import { LocalCluster } from "../testing/local-cluster.ts";
 import { read } from "../testing/reads.ts";
 import { AdmissionError } from "./error.ts";
@@ -46,6 +47,19 @@ test.each(["new", "existing"] as const)(
     expect(await read(cluster.node(behind), "key")).toBe("second");
   },
 );
+
+test("with --initial-cluster-quorum all, two lost disks of three do not begin an empty cluster", async () => {
+  cluster = await LocalCluster.start(3, { ...unrecorded, initialClusterQuorum: "all" });
+  await cluster.write("m1", "key", "kept");
+  await Promise.all(cluster.names.map((name) => cluster.stop(name)));
+  const lost = ["m2", "m3"];
+  for (const name of lost) lose(name);
+  const empty = await Promise.all(lost.map((name) => cluster.run(name)));
+  await expect(cluster.node("m2").member.propose(put("key", "other"))).rejects.toThrow();
+  await cluster.run("m1");
+  for (const { failed } of empty) expect(await failed).toBeInstanceOf(AdmissionError);
+  for (const name of lost) cluster.forget(name);
+});
 
 test.each(protocolNames)("with %s, a founder that starts late, as if it joined, is a voter", async (protocol) => {
   cluster = await LocalCluster.plan(3, { protocol });

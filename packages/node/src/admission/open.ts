@@ -79,7 +79,10 @@ export function openHeard(
 }
 
 export function openAdmission(given: {
-  readonly options: Pick<NodeOptions, "dataDir" | "initialCluster" | "initialClusterState" | "token">;
+  readonly options: Pick<
+    NodeOptions,
+    "dataDir" | "initialCluster" | "initialClusterState" | "initialClusterQuorum" | "token"
+  >;
   readonly identity: Identity;
   readonly admission: AdmissionRecord;
   readonly heard: HeardDirectories;
@@ -92,9 +95,13 @@ export function openAdmission(given: {
 }): Admission {
   const { options, identity, admission: record, heard, log, voters, onAdmitted, onRefused } = given;
   const { dataDir } = options;
+  const waitsForAll = options.initialClusterQuorum === "all";
   if (record.standing !== "admitted") {
-    const text = "the data directory is new: this member takes part once enough of the others have noted that";
-    log.info({ dataDir }, text);
+    const text =
+      waitsForAll && record.standing === "founding"
+        ? "with --initial-cluster-quorum all, a new cluster begins once all its members run"
+        : "this member takes part once enough of the others have noted that";
+    log.info({ dataDir }, `the data directory is new: ${text}`);
     // An only founder takes part at once, so its directory must not be deleted later: `warnIfAlone` has the advice for it.
     if (identity.bootstrap.length > 1 && namesOtherFounders(options, identity)) {
       const remedy = record.source === "" ? "delete it" : "delete it, restore the snapshot again with these flags";
@@ -119,6 +126,7 @@ export function openAdmission(given: {
     hasHeardOfOther: (member, directory) => heard.hasOther(member, directory),
     others: othersOf(identity),
     isFixed: hasFixedMembers(identity.protocol),
+    waitsForAll,
     voters,
     onAdmitted: () => {
       log.info({ dataDir }, "this member is admitted to the cluster");
@@ -142,9 +150,10 @@ export function openAdmission(given: {
       );
     },
     onOldMember: (peer) => {
+      const condition = waitsForAll ? "all are restored and run" : "a majority of restored members runs";
       log.warn(
         { peer },
-        "another member still has the data from before the restore. This one takes part once a majority of restored members runs. If " +
+        `another member still has the data from before the restore. This one takes part once ${condition}. If ` +
           "the other's data are later, stop all before clients write, and restore all from a snapshot of that member",
       );
     },

@@ -9,7 +9,7 @@
  *   majorities have a member in common, so no second directory can get there. All of this majority must name the same
  *   voters: a member that was down has an old list, whose majorities need not have a member in common with later ones.
  * - At the beginning of a cluster, a majority of all members, including this one, were new when they met. Then no promise of
- *   any of them can be lost.
+ *   any of them can be lost. But a majority of lost disks looks the same, so a member can be told to wait for all.
  */
 
 import { isSameSet } from "../same-set.ts";
@@ -44,8 +44,9 @@ function differs(one: string | null, other: string | null): boolean {
 }
 
 /** Whether a new directory begins the cluster: alone, or with the `founding` ones of the `others`, which were new when it met them. */
-export function isFounder(standing: Standing, others: number, founding: number): boolean {
-  return others === 0 || (standing === "founding" && founding + 1 >= majorityOf(others + 1));
+export function isFounder(standing: Standing, others: number, founding: number, waitsForAll = false): boolean {
+  const needed = waitsForAll ? others + 1 : majorityOf(others + 1);
+  return others === 0 || (standing === "founding" && founding + 1 >= needed);
 }
 
 /**

@@ -22,6 +22,7 @@ export type FlagValues = {
   readonly "advertise-client-urls": readonly string[];
   readonly "initial-cluster": readonly InitialMember[];
   readonly "initial-cluster-state": "new" | "existing";
+  readonly "initial-cluster-quorum": "majority" | "all";
   readonly "initial-cluster-token": string;
   readonly "strict-reconfig-check": boolean;
   readonly "pre-vote": boolean;

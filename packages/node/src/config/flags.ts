@@ -176,6 +176,13 @@ export const FLAGS: { readonly [N in FlagName]: Flag<FlagValues[N]> } = {
     help: "new, or existing for a member that was added to a running cluster",
     schema: oneOf("new", "existing"),
   },
+  "initial-cluster-quorum": {
+    group: "Clustering",
+    takes: "<share>",
+    fallback: "majority",
+    help: "how many members a new cluster waits for: majority, or all, which is safer",
+    schema: oneOf("majority", "all"),
+  },
   "initial-cluster-token": {
     group: "Clustering",
     takes: "<token>",

@@ -63,6 +63,7 @@ describe("the result", () => {
       advertiseClientUrls: ["http://localhost:2379"],
       initialCluster: [{ name: "default", peerUrls: ["http://localhost:2380"] }],
       initialClusterState: "new",
+      initialClusterQuorum: "majority",
       token: "etcd-cluster",
       heartbeatMs: 100,
       electionMs: 1000,

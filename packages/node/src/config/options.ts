@@ -27,6 +27,8 @@ export type NodeOptions = {
   /** Includes this member. No two members share a URL. */
   readonly initialCluster: readonly InitialMember[];
   readonly initialClusterState: "new" | "existing";
+  /** How many of its members a new cluster waits for; by default a majority. */
+  readonly initialClusterQuorum?: "majority" | "all";
   readonly token: string;
   readonly heartbeatMs: number;
   /** At least five heartbeats. */

@@ -36,6 +36,7 @@ export function optionsOf(values: FlagValues, label: Label, problems: string[]):
         ? [{ name: values.name, peerUrls: advertisePeerUrls }]
         : values["initial-cluster"],
     initialClusterState: values["initial-cluster-state"],
+    initialClusterQuorum: values["initial-cluster-quorum"],
     token: values["initial-cluster-token"],
     heartbeatMs: values["heartbeat-interval"],
     electionMs: values["election-timeout"],
