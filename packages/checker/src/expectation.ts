@@ -48,6 +48,11 @@ export function judge(result: RunResult, given: Expectation | null): Outcome {
   return { exitCode: differences.length === 0 ? EXIT.ok : EXIT.expectation, differences };
 }
 
+/** Whether the manifest has counts of a reduced search that this one was not compared with, since its options change them. */
+export function skipsReducedCounts(result: RunResult, expect: Expectation | null): boolean {
+  return expect?.reduced !== undefined && countsOf(result, false).length === 0;
+}
+
 function notBroken(property: string, { properties }: RunResult): string {
   const isKnown = properties.some(({ name }) => name === property);
   return `${property} should break and ${isKnown ? "does not" : "is not a property"}`;

@@ -41,11 +41,15 @@ const codeOf = async (...words: string[]) => (await place.check("run", ...words)
 test("reduced counts are compared only with those of --reduce alone", async () => {
   greetings("holding", "() => true");
   manifest("holding", { verdict: "holds", distinct: 1, reduced: { distinct: 7, generated: 7, depth: 7 } });
-  expect(await codeOf("holding:only", "--reduce")).toBe(EXIT.expectation);
-  expect(await codeOf("holding:only", "--reduce", "--symmetry")).toBe(EXIT.ok);
-  expect(await codeOf("holding:only", "--reduce", "--max-depth", "99")).toBe(EXIT.ok);
+  const endOf = async (...flags: string[]) => {
+    const { code, stderr } = await place.check("run", "holding:only", ...flags);
+    return { code, warns: stderr.includes("the reduced counts of holding:only are not compared") };
+  };
+  expect(await endOf("--reduce")).toEqual({ code: EXIT.expectation, warns: false });
+  expect(await endOf("--reduce", "--symmetry")).toEqual({ code: EXIT.ok, warns: true });
+  expect(await endOf("--reduce", "--max-depth", "99")).toEqual({ code: EXIT.ok, warns: true });
   // It stands for the whole space.
-  expect(await codeOf("holding:only", "--symmetry")).toBe(EXIT.expectation);
+  expect(await endOf("--symmetry")).toEqual({ code: EXIT.expectation, warns: false });
 });
 
 test("a reduced search does not say that the delivery of dead messages is never enabled", async () => {

@@ -11,7 +11,7 @@ import { hashOfSources } from "../catalog/sources.ts";
 import type { CheckpointPlace } from "../checkpoint/checkpoints.ts";
 import type { DiskPlace } from "../disk/disk-search.ts";
 import { drawingOf } from "../diagram/drawing.ts";
-import { judge, reasonOf } from "../expectation.ts";
+import { judge, reasonOf, skipsReducedCounts } from "../expectation.ts";
 import type { Outcome } from "../expectation.ts";
 import type { Expectation } from "../manifest.ts";
 import { resultJson } from "../report/json.ts";
@@ -228,6 +228,10 @@ async function runOne(
     mayUseDisk: options.disk === undefined && !isInOnePlace && limits.reduce === false && workers === 1,
   };
   for (const fault of result.fileFaults ?? []) console.note(`quorate-check: warning: ${fault}`);
+  if (skipsReducedCounts(result, expect))
+    console.note(
+      `quorate-check: warning: with --symmetry or --max-depth, the reduced counts of ${title} are not compared.`,
+    );
   for (const line of continuationLines(result, places)) console.report(line);
   if (options.json === true) {
     printJson(resultJson(name, model, parameters, result, outcome, traces, pictures));

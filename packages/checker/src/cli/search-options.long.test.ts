@@ -1,5 +1,7 @@
 /** Options of `run` that leave the verdict as it is. Only the details of a result show whether they have reached the search. */
 
+import { readdirSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../exit.ts";
 import { Workplace } from "../testing/workplace.ts";
@@ -42,6 +44,28 @@ test("with --disk, a limit of states ends the search only after a whole level", 
   visits("limited", "");
   const result = await resultOf("limited", "--disk", ".", "--max-states", "5");
   expect(result).toMatchObject({ limit: "max-states", distinct: 1 + 3 + 3 });
+});
+
+test("with --disk and little memory, states go to files, the counts stay, and the files are removed", async () => {
+  workplace.write("spilled/kept", "");
+  workplace.write(
+    "square.ts",
+    `import { readdirSync } from "node:fs";
+    import { syncBuiltinESMExports } from "node:module";
+    import os from "node:os";
+    import { model, spec, value } from "@quorate/checker";
+    // The command looks at the free memory once before the search. This leaves room for a thousand states.
+    const [{ freemem }, answers] = [os, [200_000]];
+    os.freemem = () => answers.pop() ?? freemem();
+    syncBuiltinESMExports();
+    const up = (name) => (state) => ({ [name]: (state[name] + 1) % 100 });
+    const actions = (action) => ({ x: action(up("x")), y: action(up("y")) });
+    const sometimes = { onDisk: ({ x, y }) => x + y === 198 && readdirSync("spilled").length > 1 };
+    export default spec({ about: "A square.", build: () => model({ x: value(0), y: value(0) }, { actions, sometimes }) });`,
+  );
+  const result = await resultOf("square.ts", "--disk", "spilled");
+  expect(result).toMatchObject({ code: EXIT.ok, distinct: 10_000, generated: 20_001, depth: 199 });
+  expect(readdirSync(join(workplace.folder, "spilled"))).toEqual(["kept"]);
 });
 
 test("with --disk, a property of whole runs is still judged", async () => {
