@@ -4,6 +4,7 @@ import { randomInt } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { AdmissionError } from "./error.ts";
+import type { Standing } from "./record.ts";
 import type { Listing } from "./rules.ts";
 import { admitted, IDS, listingOf, meetAll, Place, placesOf } from "./testing/places.ts";
 
