@@ -1,5 +1,5 @@
 import { TaskTable } from "../liveness/tasks.ts";
-import type { NamedTask } from "../liveness/tasks.ts";
+import type { DueTimeouts, NamedTask } from "../liveness/tasks.ts";
 import type { ClusterActions } from "./actions.ts";
 import { deliveryOf } from "./cluster.ts";
 import type { Cluster, Fairness } from "./cluster.ts";
@@ -24,11 +24,13 @@ function isOwable(event: string, defaults: Required<Fairness>): event is keyof F
  * The tasks of a cluster: each message's delivery, each timer of each node, and so on. Faults belong to none.
  *
  * @param takesTime see `SynchronousPhase.takesTime`
+ * @param due see `SynchronousPhase.dueTimeouts`
  */
 export function clusterTasks(
   options: Cluster["options"],
   actions: ClusterActions,
   takesTime: () => boolean = () => false,
+  due: DueTimeouts | null = null,
 ): TaskTable {
   const { fairness = {} } = options;
   const defaults = { ...DEFAULTS, deliver: deliveryOf(options) };
@@ -41,6 +43,7 @@ export function clusterTasks(
     const what = event === "timeout" ? name : event;
     return { name: `${what} ${actions.ownerOf(action, detail)}`, strength: fairness[event] ?? defaults[event] };
   };
+  const hasRaces = fairness.timeout === "strong" && options.synchrony !== undefined;
   // If timers need not fire, time need not pass.
-  return new TaskTable(find, () => fairness.timeout !== "none" && takesTime());
+  return new TaskTable(find, () => fairness.timeout !== "none" && takesTime(), hasRaces ? due : null);
 }

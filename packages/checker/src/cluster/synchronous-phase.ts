@@ -48,6 +48,8 @@ export class SynchronousPhase {
   readonly #timerLists = new Map<string, number>();
   readonly #idleTimers: IdleTimers;
   #takesTime = false;
+  /** The conditions at the moment of the event that is being emitted. */
+  #moment = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -63,6 +65,14 @@ export class SynchronousPhase {
   get takesTime(): boolean {
     const { from, layout } = this.#parts;
     return this.#takesTime && this.isOn(from.words[from.at + layout.conditionsAt] as number);
+  }
+
+  /** While a successor is emitted: the timeouts that could happen at the moment of its event. */
+  get dueTimeouts(): readonly Timeout[] {
+    const { from, layout } = this.#parts;
+    const conditions = from.words[from.at + layout.conditionsAt] as number;
+    if (!this.isOn(conditions) || this.#isBusy()) return [];
+    return this.#timeoutsIn(conditions).filter(({ moment }) => moment === this.#moment);
   }
 
   /** Emits the transition by which it begins. */
@@ -125,6 +135,7 @@ export class SynchronousPhase {
     // A liar is not in step with any timer, whatever the phases.
     forgeries.successors(sink, null, this.#isBusy() ? moments : clocks.allMoments(conditions), (moment, outcome) => {
       this.#takesTime = moment !== conditions;
+      this.#moment = moment;
       return clocks.after(moment, outcome);
     });
   }
@@ -172,6 +183,7 @@ export class SynchronousPhase {
         // A crash sets no timer, so the time may as well pass after it. A write is made at once.
         for (const moment of type === "start" ? moments : [option.conditions]) {
           const next = clocks.after(moment, outcome);
+          this.#moment = type === "start" ? moment : conditions;
           // Once the last timer is gone, time passes without a transition.
           this.#takesTime = isCrash
             ? !clocks.hasTimers(next) && this.#awaitsTimer(conditions)
@@ -208,6 +220,7 @@ export class SynchronousPhase {
     this.#takesTime = true;
     for (const { moment, node, happening, action, detail } of this.#timeoutsIn(conditions)) {
       const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
+      this.#moment = moment;
       writer.emit(sink, node, ~happening, outcome, NONE, clocks.after(moment, outcome), NONE, 0, action, detail);
     }
   }
@@ -238,6 +251,7 @@ export class SynchronousPhase {
         const count = clients.countAfter(client, made);
         for (const moment of moments) {
           const next = clocks.after(moment, outcome);
+          this.#moment = moment;
           writer.emit(sink, node, ~request, outcome, NONE, next, client, count, actions.request(request), detail);
         }
       }

@@ -181,7 +181,12 @@ export class ClusterSystem implements System, ClusterLayout {
     this.sometimes = predicates.sometimes;
     this.quiescent = predicates.quiescent;
     this.runs = predicates.runs;
-    this.tasks = clusterTasks(options, this.#actions, () => this.#synchronous?.takesTime === true);
+    this.tasks = clusterTasks(
+      options,
+      this.#actions,
+      () => this.#synchronous?.takesTime === true,
+      () => this.#synchronous?.dueTimeouts ?? [],
+    );
     this.constraint = predicates.constraint;
     const refined = new RefinedParts(predicates.refines, { from, layout: this, outcomes, histories });
     this.refines = refined.refinements;

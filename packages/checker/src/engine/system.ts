@@ -111,8 +111,16 @@ export interface Tasks {
   taskOf(action: number, detail: number): number;
   /** While a successor is emitted: the strongly fair task that time passes, if it does so in that transition. Otherwise NO_TASK. */
   taskOfTime?(): number;
+  /** While a successor is emitted: the strongly fair timers that are due in that transition. */
+  raceOf?(action: number, detail: number): Race;
   /** Whether a task must happen even if it is not possible all the time, but again and again. */
   isStrong(task: number): boolean;
+}
+
+/** The tasks of the timers that are due at one moment, and of the one that fires then: NO_TASK if another event comes first. */
+export interface Race {
+  readonly due: readonly number[];
+  readonly winner: number;
 }
 
 /** One action of a trace, for reports and for replay: equal descriptions are equal actions. */

@@ -1,4 +1,4 @@
-import type { Graph } from "./graph.ts";
+import type { Edges } from "./graph.ts";
 
 /**
  * Divides sets of states into strongly connected components: from each state of a component there is a path to each other one.
@@ -7,7 +7,7 @@ import type { Graph } from "./graph.ts";
 export class Components {
   /** By state: the number of the last set that it belongs to, from 1 on. */
   readonly setOf: Int32Array;
-  readonly #graph: Graph;
+  readonly #graph: Edges;
   /** By state: its place in the order in which it was found, from 1 on; and the lowest such place that it leads back to. */
   readonly #found: Int32Array;
   readonly #lowest: Int32Array;
@@ -15,7 +15,7 @@ export class Components {
   readonly #next: Int32Array;
   #sets = 0;
 
-  constructor(graph: Graph) {
+  constructor(graph: Edges) {
     this.#graph = graph;
     this.setOf = new Int32Array(graph.size);
     this.#found = new Int32Array(graph.size);

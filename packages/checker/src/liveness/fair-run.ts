@@ -3,8 +3,8 @@
 import { NO_TASK } from "../engine/system.ts";
 import type { Tasks } from "../engine/system.ts";
 import { Components } from "./components.ts";
-import { OUTSIDE } from "./graph.ts";
-import type { Graph } from "./graph.ts";
+import { OUTSIDE, transitionsOf } from "./graph.ts";
+import type { Edges } from "./graph.ts";
 import { loopThrough } from "./loop.ts";
 import { CONDITION } from "./waiting.ts";
 import type { Waiting } from "./waiting.ts";
@@ -23,7 +23,8 @@ export interface Run {
  * @param heedsBounds whether a transition that leads out of the model counts as possible. It does in the system. Without it, the
  *   result shows whether the model's bounds are the only reason why there is no such run
  */
-export function findFairRun(graph: Graph, tasks: Tasks, { states, before }: Waiting, heedsBounds: boolean): Run | null {
+export function findFairRun(whole: Edges, tasks: Tasks, { states, before }: Waiting, heedsBounds: boolean): Run | null {
+  const graph = whole.races.isEmpty ? whole : withOwnTargets(whole);
   const owed = new OwedTasks(graph, tasks, heedsBounds);
   const pathTo = (state: number): readonly number[] => {
     const path: number[] = [];
@@ -40,7 +41,8 @@ export function findFairRun(graph: Graph, tasks: Tasks, { states, before }: Wait
     components.divide(set, (component, number) => {
       // A run can't end in any of these states, so it has to take some transition between them.
       if (component.length === 1 && !hasSelfLoop(graph, component[0] as number)) return;
-      const rest = owed.judge(component, (state) => components.setOf[state] === number);
+      const isInside = (state: number): boolean => components.setOf[state] === number;
+      const rest = owed.judge(component, isInside) ?? owed.judgeRaces(component, isInside);
       if (rest === null) fair.add(number);
       else if (rest.length > 0) left.push(rest);
     });
@@ -53,7 +55,15 @@ export function findFairRun(graph: Graph, tasks: Tasks, { states, before }: Wait
   return { path: pathTo(entry), loop: heedsBounds ? loopThrough(graph, tasks, component, entry) : [] };
 }
 
-function hasSelfLoop({ hasSelfLoops, first, targets }: Graph, state: number): boolean {
+/** In place of a transition's target: no fair run takes it again and again. */
+const AVOIDED = -2;
+
+/** A copy in which transitions can be marked as `AVOIDED`. */
+function withOwnTargets({ size, first, targets, tasks, races, hasSelfLoops }: Edges): Edges {
+  return { size, first, targets: { words: targets.words.slice() }, tasks, races, hasSelfLoops };
+}
+
+function hasSelfLoop({ hasSelfLoops, first, targets }: Edges, state: number): boolean {
   return hasSelfLoops && targets.words.subarray(first.words[state], first.words[state + 1]).includes(state);
 }
 
@@ -61,7 +71,7 @@ const NO_STATES = new Int32Array(0);
 
 /** Judges whether a run that stays in a component can treat all tasks fairly. */
 class OwedTasks {
-  readonly #graph: Graph;
+  readonly #graph: Edges;
   readonly #tasks: Tasks;
   readonly #heedsBounds: boolean;
   /** By task, within one component: the number of states in which it is possible, the last of them, and whether it happens. */
@@ -69,7 +79,7 @@ class OwedTasks {
   readonly #last: Int32Array;
   readonly #happens: Uint8Array;
 
-  constructor(graph: Graph, tasks: Tasks, heedsBounds: boolean) {
+  constructor(graph: Edges, tasks: Tasks, heedsBounds: boolean) {
     this.#graph = graph;
     this.#tasks = tasks;
     this.#heedsBounds = heedsBounds;
@@ -103,6 +113,26 @@ class OwedTasks {
     if (isStarved) return NO_STATES;
     if (avoided.size === 0) return null;
     return component.filter((state) => !this.#isAnyPossible(avoided, state));
+  }
+
+  /**
+   * The same for the timers of `races.ts`. A run has to avoid the transitions in which a timer is due that does not fire in the
+   * component. This marks them, so the same states have to be divided again.
+   */
+  judgeRaces(component: Int32Array, isInside: (state: number) => boolean): Int32Array | null {
+    const { races, targets } = this.#graph;
+    if (races.isEmpty) return null;
+    const stays = (transition: number): boolean => isInside(targets.words[transition] as number);
+    const winnerOf = (transition: number): number => races.of(transition).winner;
+    const byState = Array.from(component, (state) => transitionsOf(this.#graph, state));
+    const firing = new Set(byState.flat().filter(stays).map(winnerOf));
+    const avoided = byState.flatMap((transitions) => {
+      const possible = new Set(transitions.filter((transition) => this.#taskOf(transition) !== NO_TASK).map(winnerOf));
+      const isMissed = (task: number): boolean => possible.has(task) && !firing.has(task);
+      return transitions.filter((transition) => stays(transition) && races.of(transition).due.some(isMissed));
+    });
+    for (const transition of avoided) targets.words[transition] = AVOIDED;
+    return avoided.length === 0 ? null : component.slice();
   }
 
   /** Counts the tasks in a component, and returns those that are possible somewhere in it. */
@@ -140,7 +170,7 @@ class OwedTasks {
 }
 
 /** A transition's task; NO_TASK if it leads out of the model, and that is not to be heeded. */
-function taskAt(graph: Graph, transition: number, heedsBounds: boolean): number {
+function taskAt(graph: Edges, transition: number, heedsBounds: boolean): number {
   if (!heedsBounds && graph.targets.words[transition] === OUTSIDE) return NO_TASK;
   return graph.tasks.words[transition] as number;
 }

@@ -3,8 +3,9 @@
  * state.
  */
 
-import type { RunProperty } from "../engine/system.ts";
+import type { Race, RunProperty } from "../engine/system.ts";
 import { Events } from "../valency/events.ts";
+import { NO_RACE, Races } from "./races.ts";
 import { StateNumbers } from "./state-numbers.ts";
 import { WordList } from "./word-list.ts";
 
@@ -27,6 +28,16 @@ export interface Mark {
   readonly decided: number;
 }
 
+/** The transitions of a graph. A negative target stands for one that is possible, but is not followed. */
+export interface Edges extends Pick<Graph, "size" | "first" | "tasks" | "races" | "hasSelfLoops"> {
+  readonly targets: { readonly words: Int32Array };
+}
+
+export function transitionsOf({ first }: Edges, state: number): readonly number[] {
+  const from = first.words[state] as number;
+  return Array.from({ length: (first.words[state + 1] as number) - from }, (_, index) => from + index);
+}
+
 export class Graph {
   readonly numbers: StateNumbers = new StateNumbers();
   /** By level of the search: the number of its first state. */
@@ -36,6 +47,7 @@ export class Graph {
   /** By transition: the state that it leads to, or OUTSIDE; and its task, or NO_TASK. */
   readonly targets: WordList = new WordList();
   readonly tasks: WordList = new WordList();
+  readonly races: Races = new Races();
   /** Only for properties of valency: the event of each transition; and by property, the decisions in each state. */
   readonly events: Events | null;
   readonly decided: readonly (WordList | null)[];
@@ -77,7 +89,8 @@ export class Graph {
   }
 
   /** Adds a transition of the last state. */
-  addTransition(target: number, task: number, action: number, detail: number): void {
+  addTransition(target: number, task: number, action: number, detail: number, race: Race = NO_RACE): void {
+    this.races.add(this.targets.length, race);
     if (target === OUTSIDE) this.isBounded = true;
     else if (target === this.size - 1) this.hasSelfLoops = true;
     this.targets.push(target);

@@ -1,7 +1,7 @@
 import { NO_TASK } from "../engine/system.ts";
 import type { Tasks } from "../engine/system.ts";
-import { OUTSIDE } from "./graph.ts";
-import type { Graph } from "./graph.ts";
+import { transitionsOf } from "./graph.ts";
+import type { Edges } from "./graph.ts";
 
 /**
  * A short loop through `component`, from `entry` back to it, that treats every task fairly: each weakly fair task happens or is
@@ -11,24 +11,21 @@ import type { Graph } from "./graph.ts";
  *
  * @returns the loop's transitions
  */
-export function loopThrough(graph: Graph, tasks: Tasks, component: Int32Array, entry: number): readonly number[] {
+export function loopThrough(graph: Edges, tasks: Tasks, component: Int32Array, entry: number): readonly number[] {
   const inside = new Set(component);
-  const first = graph.first.words;
-  const transitionsOf = (state: number): readonly number[] => {
-    const from = first[state] as number;
-    return Array.from({ length: (first[state + 1] as number) - from }, (_, index) => from + index);
-  };
   const taskOf = (transition: number): number => graph.tasks.words[transition] as number;
   const targetOf = (transition: number): number => graph.targets.words[transition] as number;
-  const possibleIn = (state: number): ReadonlySet<number> => new Set(transitionsOf(state).map(taskOf));
+  const possibleIn = (state: number): ReadonlySet<number> => new Set(transitionsOf(graph, state).map(taskOf));
 
   const owed = new Set(possibleIn(entry));
   for (const state of component) for (const task of possibleIn(state)) if (tasks.isStrong(task)) owed.add(task);
+  for (const task of dueWithin(graph, inside)) owed.add(task);
   owed.delete(NO_TASK);
   /** The tasks that a transition satisfies, by itself or by the state that it leads to. */
   const satisfiedBy = (transition: number): readonly number[] => {
     const possible = possibleIn(targetOf(transition));
-    return [...owed].filter((task) => task === taskOf(transition) || (!tasks.isStrong(task) && !possible.has(task)));
+    const done = new Set([taskOf(transition), graph.races.of(transition).winner]);
+    return [...owed].filter((task) => done.has(task) || (!tasks.isStrong(task) && !possible.has(task)));
   };
 
   /** The shortest path within the component from a state to the first transition that is wanted. */
@@ -36,9 +33,9 @@ export function loopThrough(graph: Graph, tasks: Tasks, component: Int32Array, e
     /** By state: the state before it, and the transition between them. */
     const reached = new Map<number, readonly [number, number] | null>([[start, null]]);
     for (const state of reached.keys()) {
-      for (const transition of transitionsOf(state)) {
+      for (const transition of transitionsOf(graph, state)) {
         const target = targetOf(transition);
-        if (target === OUTSIDE || !inside.has(target)) continue;
+        if (!inside.has(target)) continue;
         if (isWanted(transition)) {
           const path = [transition];
           for (let step = reached.get(state); step; step = reached.get(step[0])) path.push(step[1]);
@@ -62,4 +59,13 @@ export function loopThrough(graph: Graph, tasks: Tasks, component: Int32Array, e
   while (owed.size > 0) follow(pathTo(at, (transition) => satisfiedBy(transition).length > 0));
   if (at !== entry || loop.length === 0) follow(pathTo(at, (transition) => targetOf(transition) === entry));
   return loop;
+}
+
+/** The strongly fair timers that are due in transitions between these states. */
+function dueWithin(graph: Edges, inside: ReadonlySet<number>): readonly number[] {
+  if (graph.races.isEmpty) return [];
+  return [...inside]
+    .flatMap((state) => transitionsOf(graph, state))
+    .filter((transition) => inside.has(graph.targets.words[transition] as number))
+    .flatMap((transition) => graph.races.of(transition).due);
 }

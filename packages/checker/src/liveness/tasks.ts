@@ -2,7 +2,8 @@
 
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
 import { NO_TASK } from "../engine/system.ts";
-import type { Tasks } from "../engine/system.ts";
+import type { Race, Tasks } from "../engine/system.ts";
+import { NO_RACE } from "./races.ts";
 
 /**
  * Whether something must happen in the end. `"weak"`: it does if it stays possible. `"strong"`: it does if it becomes possible
@@ -19,20 +20,32 @@ export interface NamedTask {
   readonly strength: Strength;
 }
 
+/** The timeouts that are due in the transition that is being emitted. */
+export type DueTimeouts = () => readonly { readonly action: number; readonly detail: number }[];
+
 /** Numbers the tasks, and caches the task of each transition. */
 export class TaskTable implements Tasks {
   readonly #find: (action: number, detail: number) => NamedTask;
   readonly #takesTime: () => boolean;
+  readonly #due: DueTimeouts | null;
   readonly #known = new PairMap();
   readonly #numbers = new Map<string, number>();
   /** By task. The first number is NO_TASK. */
   readonly #strong: boolean[] = [false];
   #time = NO_TASK;
 
-  /** @param takesTime whether time passes in the transition that is being emitted */
-  constructor(find: (action: number, detail: number) => NamedTask, takesTime: () => boolean = () => false) {
+  /**
+   * @param takesTime whether time passes in the transition that is being emitted
+   * @param due null unless timers have lengths and are strongly fair
+   */
+  constructor(
+    find: (action: number, detail: number) => NamedTask,
+    takesTime: () => boolean = () => false,
+    due: DueTimeouts | null = null,
+  ) {
     this.#find = find;
     this.#takesTime = takesTime;
+    this.#due = due;
   }
 
   taskOf(action: number, detail: number): number {
@@ -48,6 +61,13 @@ export class TaskTable implements Tasks {
     if (!this.#takesTime()) return NO_TASK;
     if (this.#time === NO_TASK) this.#time = this.#strong.push(true) - 1;
     return this.#time;
+  }
+
+  raceOf(action: number, detail: number): Race {
+    if (this.#due === null) return NO_RACE;
+    const due = this.#due().map((timeout) => this.taskOf(timeout.action, timeout.detail));
+    const own = this.taskOf(action, detail);
+    return { due, winner: due.includes(own) ? own : NO_TASK };
   }
 
   isStrong(task: number): boolean {

@@ -25,6 +25,7 @@ type State = { [name in Name]: Node } & { hasFired: boolean };
 interface Faults {
   readonly mayCrash: readonly Name[];
   readonly mustRestart: boolean;
+  readonly isStrong: boolean;
   readonly forged: readonly { readonly to: Name; readonly type: string }[];
 }
 
@@ -52,14 +53,15 @@ const timersOf = (state: State) =>
   NODES.flatMap((name) => Object.entries(state[name].timers).map(([timer, left]) => ({ name, timer, left })));
 
 /** While no message is in flight, a timer that is due fires; if none is, the clock ticks. */
-function clockOf(scripts: Scripts, state: State): NaiveTransition<State>[] {
+function clockOf(scripts: Scripts, { isStrong }: Faults, state: State): NaiveTransition<State>[] {
   if (inFlight(state) > 0) return [];
   const due = timersOf(state).filter(({ left }) => left === 0);
-  const fired = due.map(({ name, timer }) =>
-    after(scripts, state, name, timer, (next) => delete next[name].timers[timer]),
-  );
+  const fired = due.map(({ name, timer }) => ({
+    state: after(scripts, state, name, timer, (next) => delete next[name].timers[timer]),
+    task: { name: `${name} ${timer}`, isStrong },
+  }));
   const ticked = timersOf(state).reduce((next, { name, timer, left }) => withTimer(next, name, timer, left - 1), state);
-  return (due.length > 0 ? fired : [ticked]).map((next) => ({ action: "clock", state: next, takesTime: true }));
+  return (due.length > 0 ? fired : [{ state: ticked }]).map((next) => ({ action: "clock", ...next, takesTime: true }));
 }
 
 function eventsOf(scripts: Scripts, faults: Faults, state: State, name: Name): NaiveTransition<State>[] {
@@ -99,7 +101,7 @@ function ticking(scripts: Scripts, faults: Faults): NaiveSystem<State, State> {
     successors: (state) =>
       state.hasFired
         ? []
-        : [...clockOf(scripts, state), ...NODES.flatMap((name) => eventsOf(scripts, faults, state, name))],
+        : [...clockOf(scripts, faults, state), ...NODES.flatMap((name) => eventsOf(scripts, faults, state, name))],
     view: (state) => state,
     properties: { eventually: { fires: (state) => state.hasFired } },
     constraint: (state) => inFlight(state) <= MESSAGES_MAX,
@@ -125,30 +127,37 @@ const cases = fc.record({
   mustRestart: fc.boolean(),
 });
 
-test("a timer has to fire in a synchronous cluster if and only if it has to with a clock that ticks", async () => {
-  const verdicts: boolean[] = [];
-  const property = fc.asyncProperty(cases, async ({ bob, cyn, fault, mustRestart }) => {
-    const isLiar = fault === "liar";
-    const mayCrash = isLiar ? [] : fault;
-    const scripts: Scripts = { bob, cyn, ...(isLiar ? { ada: { start: [send("bob", "m")] } } : {}) };
-    const subject = scriptedCluster(scripts, {
-      synchrony: { timers: LENGTHS, since: "start" },
-      timeouts: "unlimited",
-      faults: isLiar ? { byzantine: ["ada"] } : mayCrash.length > 0 ? { crashRecovery: "unlimited", mayCrash } : {},
-      fairness: { restart: mustRestart ? "weak" : "none" },
-      constraint: (s) => s.messages.length <= MESSAGES_MAX,
+test.each(["weak", "strong"] as const)(
+  "a %sly fair timer has to fire just if it has to with a clock that ticks",
+  async (timeout) => {
+    const isStrong = timeout === "strong";
+    const verdicts: boolean[] = [];
+    const property = fc.asyncProperty(cases, async ({ bob, cyn, fault, mustRestart }) => {
+      const isLiar = fault === "liar";
+      const mayCrash = isLiar ? [] : fault;
+      const scripts: Scripts = { bob, cyn, ...(isLiar ? { ada: { start: [send("bob", "m")] } } : {}) };
+      const subject = scriptedCluster(scripts, {
+        synchrony: { timers: LENGTHS, since: "start" },
+        timeouts: "unlimited",
+        faults: isLiar ? { byzantine: ["ada"] } : mayCrash.length > 0 ? { crashRecovery: "unlimited", mayCrash } : {},
+        fairness: { timeout, restart: mustRestart ? "weak" : "none" },
+        constraint: (s) => s.messages.length <= MESSAGES_MAX,
+      });
+      const forged = forgedMessages(subject).map(({ to, message }) => ({
+        to: to as string as Name,
+        type: message.type,
+      }));
+      const [expected] = naiveRuns(ticking(scripts, { mayCrash, mustRestart, isStrong, forged }), STATES_MAX) ?? [];
+      if (expected === undefined) return;
+      const { properties, failure } = await run(subject);
+      expect(failure).toBeNull();
+      const isViolated = properties[0]?.verdict === "violated";
+      expect(isViolated).toBe(expected.verdict === "violated");
+      verdicts.push(isViolated);
     });
-    const forged = forgedMessages(subject).map(({ to, message }) => ({ to: to as string as Name, type: message.type }));
-    const [expected] = naiveRuns(ticking(scripts, { mayCrash, mustRestart, forged }), STATES_MAX) ?? [];
-    if (expected === undefined) return;
-    const { properties, failure } = await run(subject);
-    expect(failure).toBeNull();
-    const isViolated = properties[0]?.verdict === "violated";
-    expect(isViolated).toBe(expected.verdict === "violated");
-    verdicts.push(isViolated);
-  });
-  await assertUntilEnough(property, 300, (samples) => {
-    expect(verdicts.filter((isViolated) => isViolated).length).toBeGreaterThan(30 * samples);
-    expect(verdicts.filter((isViolated) => !isViolated).length).toBeGreaterThan(30 * samples);
-  });
-});
+    await assertUntilEnough(property, 300, (samples) => {
+      expect(verdicts.filter((isViolated) => isViolated).length).toBeGreaterThan(30 * samples);
+      expect(verdicts.filter((isViolated) => !isViolated).length).toBeGreaterThan(30 * samples);
+    });
+  },
+);

@@ -43,6 +43,18 @@ describe.each(["any", "equal"] as const)("with phases %s", (phases) => {
     expect(await alarm({ bob }, { synchrony: together, fairness: { timeout: "strong" } })).toBe("holds");
   });
 
+  test("a strongly fair timer need not fire if it ends each time before it is due, whatever other timers run", async () => {
+    const bob = { start: [set("alarm")] };
+    const options: Options = {
+      synchrony,
+      faults: { crashRecovery: "unlimited", mayCrash: ["bob"] },
+      fairness: { timeout: "strong", restart: "weak" },
+    };
+    const ticking = { start: [set("tick")], tick: [set("tick")] };
+    expect(await alarm({ bob }, options)).toMatch(/may repeat for ever/);
+    expect(await alarm({ ada: ticking, bob }, options)).toMatch(/may repeat for ever/);
+  });
+
   test("crashes of another node don't stop time", async () => {
     const scripts = { ada: { start: [set("tick")], tick: [set("tick")] }, bob: { start: [set("alarm")] } };
     const options: Options = { synchrony, faults: { crashRecovery: "unlimited", mayCrash: ["ada"] } };

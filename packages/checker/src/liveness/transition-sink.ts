@@ -4,6 +4,7 @@ import { NO_TASK } from "../engine/system.ts";
 import type { Sink, System } from "../engine/system.ts";
 import { OUTSIDE } from "./graph.ts";
 import type { Graph } from "./graph.ts";
+import { NO_RACE } from "./races.ts";
 import type { TimerSink } from "./timer-sink.ts";
 
 /** Passes successors on to the search, and records the transitions to them. */
@@ -61,11 +62,13 @@ export class TransitionSink implements Sink {
     const { from, tasks } = this.#system;
     const changes = this.#timers.allow(action, detail);
     const time = tasks.taskOfTime?.() ?? NO_TASK;
-    if (time !== NO_TASK) this.#graph.addTransition(target, time, action, detail);
+    const race = tasks.raceOf?.(action, detail) ?? NO_RACE;
+    if (time !== NO_TASK) this.#graph.addTransition(target, time, action, detail, race);
     if (lo === from.lo && hi === from.hi) return isFound;
     const task = changes ? tasks.taskOf(action, detail) : NO_TASK;
-    // As time passes, each timer fires unless it is set again. Its own weak task would make it fire even then.
-    if (time === NO_TASK || tasks.isStrong(task)) this.#graph.addTransition(target, task, action, detail);
+    // As time passes, each timer fires unless it is set again. Its own task would make it fire even then.
+    const isOwed = time === NO_TASK || (tasks.isStrong(task) && task !== race.winner);
+    if (isOwed) this.#graph.addTransition(target, task, action, detail, race);
     return isFound;
   }
 

@@ -368,8 +368,8 @@ export function naiveCluster(
     const moments = isBusy ? [state] : later(state);
     const mustGoOn = owed("timeout", "") !== undefined;
     const awaitsTimer = mustGoOn && !isBusy && hasTimers(state);
-    const due = (isBusy ? [] : moments).flatMap((then) =>
-      Object.entries(then.timeLeft ?? {}).flatMap(([id, timers]) => {
+    const timeoutsAt = (then: State): readonly NaiveTransition<State>[] =>
+      Object.entries(isBusy ? {} : (then.timeLeft ?? {})).flatMap(([id, timers]) => {
         const now = local(then, id);
         if (now.status !== "up") return [];
         return Object.entries(timers)
@@ -380,29 +380,36 @@ export function naiveCluster(
             task: owed("timeout", `${id} ${timer}`),
             takesTime: mustGoOn,
           }));
-      }),
+      });
+    const at = (then: State, events: readonly NaiveTransition<State>[]): readonly NaiveTransition<State>[] => {
+      if (options.fairness?.timeout !== "strong") return events;
+      const due = timeoutsAt(then).flatMap(({ task }) => task?.name ?? []);
+      return events.map((event) => ({ ...event, due }));
+    };
+    const due = moments.flatMap((then) => at(then, timeoutsAt(then)));
+    const others = (options.synchrony?.phases === "equal" ? [state] : moments).flatMap((then, units) =>
+      at(then, [
+        ...ids.flatMap((id) => {
+          const now = local(then, id);
+          return now.status === "down"
+            ? [
+                {
+                  action: "restart",
+                  state: started(then, id, now.disk),
+                  task: owed("restart", id),
+                  takesTime: mustGoOn && units > 0,
+                },
+              ]
+            : [];
+        }),
+        ...requests(then),
+      ]),
     );
-    const others = (options.synchrony?.phases === "equal" ? [state] : moments).flatMap((then, units) => [
-      ...ids.flatMap((id) => {
-        const now = local(then, id);
-        return now.status === "down"
-          ? [
-              {
-                action: "restart",
-                state: started(then, id, now.disk),
-                task: owed("restart", id),
-                takesTime: mustGoOn && units > 0,
-              },
-            ]
-          : [];
-      }),
-      ...requests(then),
-    ]);
     const lies = moments.flatMap((then, units) =>
-      forgeries(then).map((forgery) => Object.assign(forgery, { takesTime: mustGoOn && units > 0 })),
+      at(then, forgeries(then)).map((forgery) => Object.assign(forgery, { takesTime: mustGoOn && units > 0 })),
     );
     const ends = ofNodes.map((end) => Object.assign(end, { takesTime: awaitsTimer && !hasTimers(end.state) }));
-    return [...arrivals, ...ends, ...due, ...others, ...lies];
+    return [...arrivals, ...at(state, ends), ...due, ...others, ...lies];
   };
 
   const changes = (before: State, after: State): boolean => encode(after) !== encode(before);

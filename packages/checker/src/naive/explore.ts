@@ -14,6 +14,8 @@ export interface NaiveTransition<S> {
   readonly task?: NaiveTask | undefined;
   /** Whether time passes in it, and has to go on passing. */
   readonly takesTime?: boolean;
+  /** The tasks of the timers that are due at its moment, by name. Such a timer is only possible then, not in the state before. */
+  readonly due?: readonly string[];
 }
 
 /** Transitions with tasks of equal names are one task, see naive/runs.ts. */

@@ -19,6 +19,7 @@ export interface NaiveRunResult {
 interface Edge {
   readonly to: number;
   readonly task: NaiveTask | undefined;
+  readonly due?: readonly string[] | undefined;
 }
 
 interface Graph<View> {
@@ -116,16 +117,22 @@ function graphOf<S, View>(system: NaiveSystem<S, View>, most: number): Graph<Vie
   for (const state of states) {
     if (states.length > most) return null;
     const changing = system.successors(state).flatMap((next) => {
-      const isOwn = encode(next.state) !== encode(state) && (next.takesTime !== true || next.task?.isStrong === true);
+      const changes = encode(next.state) !== encode(state) || isDue(next);
+      const isOwn = changes && (next.takesTime !== true || next.task?.isStrong === true);
       return [...(next.takesTime === true ? [{ ...next, task: TIME }] : []), ...(isOwn ? [next] : [])];
     });
     const held = system.heldBack?.(state) ?? [];
-    const taken = changing.map(({ state: next, task }) => ({ to: numberOf(next), task }));
+    const taken = changing.map(({ state: next, task, due }) => ({ to: numberOf(next), task, due }));
     if (taken.some(({ to }) => to < 0)) cut.push(edges.length);
     edges.push([...taken, ...held.map((task) => ({ to: -1, task }))]);
   }
   if (states.length === 0) return null;
   return { views: states.map((state) => system.view(state)), initial, edges, cut };
+}
+
+/** Whether a transition is that of a timer that is due. */
+function isDue({ task, due = [] }: Partial<Edge>): boolean {
+  return task !== undefined && due.includes(task.name);
 }
 
 /** The same transitions, but those that lead out of the model owe nothing. */
@@ -150,16 +157,21 @@ function hasFairRun(edges: Graph<unknown>["edges"], states: ReadonlySet<number>)
   const all = new Map([...states].flatMap(tasksIn).map((task) => [task.name, task.isStrong]));
   const strong = [...all].filter(([, isStrong]) => isStrong).map(([name]) => name);
   const weak = [...all].filter(([, isStrong]) => !isStrong).map(([name]) => name);
-  const isPossible = (name: string, state: number): boolean => tasksIn(state).some((task) => task.name === name);
+  const isPossible = (name: string, state: number): boolean =>
+    (edges[state] ?? []).some((edge) => edge.task?.name === name && !isDue(edge));
   for (let choice = 0; choice < 2 ** strong.length; choice++) {
     const happening = strong.filter((_, index) => (choice >>> index) % 2 === 1);
     const never = strong.filter((name) => !happening.includes(name));
     const allowed = new Set([...states].filter((state) => !never.some((name) => isPossible(name, state))));
-    const ahead = new Map([...allowed].map((state) => [state, reachable(edges, [state], (to) => allowed.has(to))]));
+    const taken = edges.map((own) => {
+      const missed = never.filter((name) => own.some(({ task }) => task?.name === name));
+      return own.filter(({ due = [] }) => !due.some((name) => missed.includes(name)));
+    });
+    const ahead = new Map([...allowed].map((state) => [state, reachable(taken, [state], (to) => allowed.has(to))]));
     for (const state of allowed) {
       const together = [...(ahead.get(state) ?? [])].filter((other) => ahead.get(other)?.has(state) === true);
       const happens = (name: string): boolean =>
-        together.some((at) => (edges[at] ?? []).some(({ to, task }) => task?.name === name && together.includes(to)));
+        together.some((at) => (taken[at] ?? []).some(({ to, task }) => task?.name === name && together.includes(to)));
       const isFair = (name: string): boolean => happens(name) || together.some((at) => !isPossible(name, at));
       if (happening.every(happens) && weak.every(isFair)) return true;
     }
