@@ -7,7 +7,7 @@ import { named } from "../engine/named.ts";
 import { isEqual } from "../values/equal.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
-import { callTwice, givenBoolean } from "../values/purity.ts";
+import { callTwice, EvaluationError, givenBoolean } from "../values/purity.ts";
 import type { Cluster, NodeView } from "./cluster.ts";
 import type { NodeViews } from "./node-views.ts";
 
@@ -22,6 +22,8 @@ export class NodeSteps {
   readonly #missingFields: MissingFields | null;
   /** Whether any step so far breaks a property. Until then the predicates need not call them. */
   #isAnyBroken = false;
+  /** What properties have thrown, by step. */
+  readonly #errors = new Map<string, EvaluationError>();
 
   constructor(
     properties: NodeStepProperties | undefined,
@@ -35,13 +37,21 @@ export class NodeSteps {
     this.#orders = orders;
   }
 
-  /** Whether a node's step from one local state to another breaks a property. */
+  /**
+   * Whether a node's step from one local state to another breaks a property, or makes one throw. The error is kept for the predicates:
+   * the step may be computed only to look ahead, such as a timeout beyond its budget.
+   */
   isBroken(node: number, before: number, after: number): boolean {
     if (this.#properties.length === 0) return false;
     const views = this.#viewsOf(node, before, after);
-    const isBroken = views !== null && this.#properties.some((property) => !this.#keeps(property, views));
-    this.#isAnyBroken ||= isBroken;
-    return isBroken;
+    try {
+      if (views === null || this.#properties.every((property) => this.#keeps(property, views))) return false;
+    } catch (error) {
+      if (!(error instanceof EvaluationError)) throw error;
+      this.#errors.set(`${node} ${before} ${after}`, error);
+    }
+    this.#isAnyBroken = true;
+    return true;
   }
 
   /** The properties, each checked for all nodes whose local states differ between `from` and `to`. */
@@ -52,7 +62,10 @@ export class NodeSteps {
       test: () =>
         !this.#isAnyBroken ||
         locals.every((node) => {
-          const views = this.#viewsOf(node, from.words[from.at + node] as number, to.words[to.at + node] as number);
+          const [before, after] = [from.words[from.at + node] as number, to.words[to.at + node] as number];
+          const error = this.#errors.get(`${node} ${before} ${after}`);
+          if (error !== undefined) throw error;
+          const views = this.#viewsOf(node, before, after);
           return views === null || this.#keeps(property, views);
         }),
     }));

@@ -197,7 +197,7 @@ describe("a property of node steps that throws at a restart", () => {
 
   test("ends the search with a path", () => {
     const { reduction, explorer } = searchReduced(crashing("ada"));
-    expect(reduction.findings(explorer).ending).toMatchObject({ type: "failed", path: { length: 6 } });
+    expect(reduction.findings(explorer).ending).toMatchObject({ type: "failed", path: { length: 7 } });
   });
 
   test("does not fail if that node never crashes", () => {

@@ -43,3 +43,30 @@ test("a path keeps a step without which it would leave the constraint", () => {
   const trace = traceOfPath(system, shortened(system, runs.path, runs.fault));
   expect(trace.map(({ action }) => action?.name)).toEqual([undefined, "open", "count", "count"]);
 });
+
+function failsAt(isFailing: boolean): boolean {
+  if (isFailing) throw new Error("a bug");
+  return true;
+}
+
+test.each([
+  ["a quiescent property", { quiescent: { isDone: () => failsAt(true) } }],
+  ["the constraint", { constraint: (s: { readonly count: number }) => failsAt(s.count === 10) }],
+])("a path to an error of %s ends where a run gets it, without other steps", (_, options) => {
+  const system = systemOf(
+    model(
+      { count: value(0), other: value(0) },
+      {
+        actions: (action) => ({
+          count: action((s) => (s.count < 10 ? { count: s.count + 1 } : undefined)),
+          other: action((s) => (s.count < 10 ? { other: s.other + 1 } : undefined)),
+        }),
+        ...options,
+      },
+    ),
+  );
+  const runs = new Runs(system, 1_000, 1);
+  while (runs.fault === null) runs.advance();
+  expect(runs.path.length).toBeGreaterThan(11);
+  expect(shortened(system, runs.path, runs.fault)).toHaveLength(11);
+});

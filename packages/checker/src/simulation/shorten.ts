@@ -7,6 +7,7 @@ import { EvaluationError, ImpureError } from "../values/purity.ts";
 import { successorsOf } from "../trace/trace.ts";
 import { follow } from "./path.ts";
 import type { Goal, Move } from "./path.ts";
+import { RandomStep } from "./random-step.ts";
 import type { Fault } from "./runs.ts";
 
 /** At most so many shorter paths are tried. */
@@ -59,7 +60,7 @@ function goalOf(fault: Fault): Goal {
     const { error } = fault;
     return {
       isAt: (system, isInitial) => fails(error, () => testAll(system, isInitial)),
-      isIn: (system) => fails(error, () => successorsOf(system, false)),
+      isIn: (system) => fails(error, () => lookAhead(system)),
     };
   }
   const { kind, name, isOfNode } = fault;
@@ -97,10 +98,18 @@ function fits(refinement: RefinementPredicate, isInitial: boolean): boolean {
   return isInitial ? refinement.isBeginning() : refinement.test();
 }
 
-function testAll({ always, step, sometimes, quiescent, refines }: System, isInitial: boolean): void {
-  for (const predicate of [...always, ...sometimes, ...quiescent]) predicate.test();
+function testAll({ always, step, sometimes, refines, constraint }: System, isInitial: boolean): void {
+  for (const predicate of [...always, ...sometimes]) predicate.test();
   for (const refinement of refines) fits(refinement, isInitial);
   if (!isInitial) for (const predicate of step) predicate.test();
+  constraint?.test();
+}
+
+/** Calls what a run calls before it leaves a state. */
+function lookAhead(system: System): void {
+  new RandomStep(system).choose(false);
+  const quiescence = new Quiescence(system);
+  if (system.quiescent.length > 0 && quiescence.isHere()) quiescence.firstBroken();
 }
 
 /** Whether `work` fails with the same message. */

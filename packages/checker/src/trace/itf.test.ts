@@ -96,11 +96,14 @@ test("a trace that is nested deeper than any state is refused", () => {
   for (const trace of traces) expect(() => fromItf(toItf(trace, origin))).toThrow("nested more than 500 deep");
 });
 
-test.each(["#meta", "##meta", "#unserializable", "a#meta"])("a variable or field named %s is read back", (name) => {
-  const state = { [name]: { [name]: "null" } };
-  const trace: Trace = [
-    { action: null, state },
-    { action: { name: "step", details: state }, state },
-  ];
-  expect(fromItf(written(trace)).trace).toEqual(trace);
-});
+test.each(["#meta", "##meta", "#unserializable", "a#meta", "__proto__"])(
+  "a variable or field named %s is read back",
+  (name) => {
+    const state = { [name]: { [name]: "null" } };
+    const trace: Trace = [
+      { action: null, state },
+      { action: { name: "step", details: state }, state },
+    ];
+    expect(fromItf(written(trace)).trace).toEqual(trace);
+  },
+);

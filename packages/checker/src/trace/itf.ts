@@ -90,7 +90,9 @@ export function fromItf(json: unknown): {
 } {
   const parsed = itf.parse(json);
   const { format: _format, description: _description, mutant, ...origin } = parsed["#meta"];
-  const trace = parsed.states.map(({ "#meta": { action: taken }, ...state }) => ({
+  // The schema's copy lacks a field named `__proto__`.
+  const { states } = json as typeof parsed;
+  const trace = states.map(({ "#meta": { action: taken }, ...state }) => ({
     action: taken === null ? null : { name: taken.name, details: fromFields(taken.details) },
     state: fromFields(state),
   }));
