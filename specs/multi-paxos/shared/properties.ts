@@ -105,10 +105,10 @@ export function timersRun(candidates: readonly NodeId[]): (before: View, after: 
   return (_, { id, state, timers }) => {
     if (state === null) return true;
     const { role } = state.volatile;
-    const isLed = role.type === "follower" && role.isLed;
+    const isListening = (role.type === "follower" && role.isLed) || "awaitsParts" in role;
     const due: { readonly [timer in Timer]: boolean } = {
-      election: role.type !== "leader" && role.type !== "outside" && !isLed && candidates.includes(id),
-      silence: isLed,
+      election: role.type !== "leader" && role.type !== "outside" && !isListening && candidates.includes(id),
+      silence: isListening,
       heartbeat: role.type === "leader" || role.type === "preparing" || role.type === "outside",
       transfer: role.type === "leader" && role.transfer !== null,
     };

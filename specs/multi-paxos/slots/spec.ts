@@ -128,6 +128,13 @@ export default spec({
               gapFilled: (s: View) => s.nodes.some(hasFilledGap),
             }
           : {}),
+        ...(given.batch === 1 && commands.length > 2 && given.elections > 1 && candidates.length > 1
+          ? {
+              /** A promise comes in three parts, and all wait for them. */
+              longPhase: (s: View) =>
+                s.nodes.every(({ state }) => state !== null && "awaitsParts" in state.volatile.role),
+            }
+          : {}),
         ...(given.reads > 0 ? { readsAnswered: (s: View) => Object.keys(s.history.reads.answered).length > 0 } : {}),
         ...(given.compactions > 0
           ? {

@@ -6,7 +6,9 @@ import type { NodeId } from "../protocol.ts";
 import { andThen, send, unchanged, withChosen, withRole } from "./effects.ts";
 import { campaign } from "./election.ts";
 import { lastAcceptedAfter, learn } from "./learner.ts";
+import { GOES_ON } from "./long-phase.ts";
 import type { Accept, Heartbeat, Prepare } from "./messages.ts";
+import { changeRole, LEADERLESS } from "./roles.ts";
 import { withAccepted } from "./slots.ts";
 import type { Config, MultiPaxosState, MultiPaxosStep, Slot } from "./types.ts";
 
@@ -21,6 +23,7 @@ export function onPrepare(config: Config, state: MultiPaxosState, from: NodeId, 
   const { role } = state.volatile;
   // A late copy: this ballot has a leader already.
   if (role.type === "follower" && role.isLed) return unchanged(state);
+  if (after === GOES_ON) return changeRole(config, state, { ...LEADERLESS, awaitsParts: true });
   if (after < log.before) return campaign(config, state, promised);
   const last = lastIndex(log);
   const entries = after < last ? batch(config, log, after + 1) : [];

@@ -2,12 +2,12 @@
 
 import { lastIndex, slice } from "../log/index.ts";
 import type { NodeId } from "../protocol.ts";
-import { ballotAbove } from "./ballot.ts";
+import { ballotAbove, ownerOf } from "./ballot.ts";
 import type { Ballot } from "./ballot.ts";
 import { acceptorsOf, majorityOf } from "./config.ts";
 import { andThen, knownLeader, leaderOf, send, setTimer, unchanged, withRole } from "./effects.ts";
 import type { Agree } from "./messages.ts";
-import { changeRole, promise, reachable } from "./roles.ts";
+import { awaitsParts, changeRole, promise, reachable } from "./roles.ts";
 import type { Config, MultiPaxosState, MultiPaxosStep, Polling } from "./types.ts";
 
 /** There is no leader, or the attempt to become one has not succeeded in time. */
@@ -36,9 +36,10 @@ function poll(config: Config, state: MultiPaxosState): MultiPaxosStep {
   );
 }
 
-/** Answers only if this node has no leader either, or if its leader asks, which has restarted then. */
+/** Answers only if this node has no leader either, or if its leader asks, which has restarted then. The candidate of a long phase 1 counts as one. */
 export function onPoll(config: Config, state: MultiPaxosState, from: NodeId): MultiPaxosStep {
-  const leader = knownLeader(config, state);
+  const { durable, volatile } = state;
+  const leader = awaitsParts(volatile.role) ? ownerOf(config.nodes, durable.promised) : knownLeader(config, state);
   if (leader !== null && leader !== from) return unchanged(state);
   return { state, effects: [send(config, state, from, { type: "agree" })] };
 }

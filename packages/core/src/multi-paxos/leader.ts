@@ -8,6 +8,7 @@ import { offerSnapshot } from "./behind.ts";
 import { majorityOf, ofAcceptors, othersOf } from "./config.ts";
 import { andThen, leaderOf, send, setTimer, unchanged, withBehind, withRole } from "./effects.ts";
 import { deliverThrough } from "./learner.ts";
+import { awaitPart } from "./long-phase.ts";
 import type { PromiseMessage } from "./messages.ts";
 import { overdueBy, streamAfter } from "./progress.ts";
 import { announce, sendHeartbeats } from "./replication.ts";
@@ -36,13 +37,11 @@ export function onPromise(
     const isStuck = leaderOf(counted.state) === null && chosen < state.durable.log.before;
     return isStuck ? andThen(counted, (next) => offerSnapshot(config, next, from)) : counted;
   }
-  // Phase 1 may take as long as parts arrive. If others can lead without that, they don't wait for it.
-  return andThen(counted, (next) => {
-    return {
-      state: next,
-      effects: [setTimer("election"), send(config, next, from, { type: "prepare", after: reached })],
-    };
-  });
+  return andThen(
+    counted,
+    (next) => awaitPart(config, next, message),
+    (next) => ({ state: next, effects: [send(config, next, from, { type: "prepare", after: reached })] }),
+  );
 }
 
 /** The candidate is an acceptor too. Its promise counts once it is on disk. */

@@ -23,15 +23,20 @@ export function firstRole(config: Config): Role {
 /** The maximal number by which one message can raise a node's ballot. So a single wrong message can't use up the ballots of an epoch. */
 const BALLOT_RISE_MAX: Ballot = 2 ** 20;
 
+/** Whether a long phase 1 is going on: see `long-phase.ts`. */
+export function awaitsParts(role: Role): boolean {
+  return "awaitsParts" in role;
+}
+
 /** The timers that run in a role, and no others. */
 export function timersOf(role: Role): readonly Timer[] {
   switch (role.type) {
     case "follower":
-      return role.isLed ? ["silence"] : ["election"];
+      return role.isLed || awaitsParts(role) ? ["silence"] : ["election"];
     case "polling":
       return ["election"];
     case "preparing":
-      return ["election", "heartbeat"];
+      return [awaitsParts(role) ? "silence" : "election", "heartbeat"];
     case "leader":
       return role.transfer === null ? ["heartbeat"] : ["heartbeat", "transfer"];
     case "outside":
@@ -75,13 +80,16 @@ export function enterBallot(config: Config, state: MultiPaxosState, ballot: Ball
  */
 export function follow(config: Config, state: MultiPaxosState): MultiPaxosStep {
   const { role } = state.volatile;
-  const follower = role.type === "follower" ? role : LEADERLESS;
+  const follower = role.type === "follower" && !awaitsParts(role) ? role : LEADERLESS;
   const led = follower.isLed ? state : withBehind(state, null);
   return changeRole(config, led, { ...follower, isLed: true });
 }
 
-/** Nothing has arrived from the leader for long. */
+/** Nothing has arrived from the leader for long, or no part of a promise. */
 export function onSilence(config: Config, state: MultiPaxosState): MultiPaxosStep {
   const { role } = state.volatile;
+  if (role.type === "preparing" && awaitsParts(role)) {
+    return changeRole(config, state, { type: "preparing", found: role.found, promises: role.promises });
+  }
   return role.type === "follower" ? changeRole(config, state, LEADERLESS) : unchanged(state);
 }

@@ -49,6 +49,8 @@ export type Follower = {
   /** Everything up to here is accepted at the promised ballot or chosen, as far as the leader has asked. */
   readonly held: Slot;
   readonly incoming: IncomingSnapshot | null;
+  /** Set while the owner of the promised ballot receives the parts of a long phase 1. */
+  readonly awaitsParts?: true;
 };
 
 /** This node misses its leader, and asks the others whether they do too. `highest` is the highest ballot that they name. */
@@ -70,6 +72,8 @@ export type Preparing = {
   readonly type: "preparing";
   readonly found: readonly Entry[];
   readonly promises: readonly PromiseFrom[];
+  /** Set while the parts of a long phase 1 arrive. */
+  readonly awaitsParts?: true;
 };
 
 /**
@@ -205,7 +209,7 @@ export type Output = Deliver | Restore | Readable | (Refused<Request> & { readon
  *
  * - election: runs while a node has no leader. Its length is random, so that rivals do not interrupt each other again and again.
  *   A learner can't lead, and tells the acceptors its epoch
- * - silence: runs while a node hears from its leader, and is several heartbeats long
+ * - silence: runs while a node hears from its leader, or in place of `election` during a long phase 1. It is several heartbeats long
  * - heartbeat: runs at leaders, candidates and removed nodes, and repeats what may have been lost
  * - transfer: runs until another node has taken over, and limits how long the leader waits for it
  */

@@ -74,7 +74,7 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
     return {
       heartbeat: { minMs: heartbeatMs, maxMs: heartbeatMs, counts: null, waits: false },
       silence: { minMs: electionMs, maxMs: electionMs, ...waiting },
-      // Phase 1 takes two round trips at most, and a heartbeat is longer than that.
+      // Phase 1 usually takes two round trips, and a heartbeat is longer than that. A long one has `silence` for each part.
       election: { minMs: heartbeatMs, maxMs: heartbeatMs + electionMs, ...waiting },
       transfer: { minMs: electionMs, maxMs: electionMs, ...waiting },
     };
