@@ -35,6 +35,16 @@ describe("a configuration", () => {
 describe("phase 0, the election", () => {
   const vote = (end = history(0, 0, 0)): MessageBody => ({ type: "vote", ...end });
 
+  test("the only voter leads again after a former one has told it of a later epoch", () => {
+    const alone = zabConfig({ self: a, nodes: [a], cluster: configOf(a).cluster });
+    const told = zab.step(alone, zab.start(alone, zab.initial(alone)).state, from(b, 5, vote()));
+    expect(told.state.volatile.role.type).toBe("looking");
+    const { state } = zab.step(alone, told.state, HEARTBEAT);
+    expect(zab.step(alone, state, { type: "persisted", durable: state.durable }).state.volatile.role.type).toBe(
+      "leader",
+    );
+  });
+
   test("a node that starts votes for itself, with its history", () => {
     expect(zab.start(configOf(a), disk(2, ["1x", "2y"]))).toMatchObject({
       state: { volatile: { role: { type: "looking", supporters: [] } } },

@@ -63,7 +63,7 @@ export function onCEpoch(config: Config, state: ZabState, from: NodeId): ZabStep
 }
 
 /** With a quorum, this node becomes the prospective leader. */
-function discoverIfSupported(config: Config, state: ZabState): ZabStep {
+export function discoverIfSupported(config: Config, state: ZabState): ZabStep {
   const { role } = state.volatile;
   if (role.type !== "looking") return unchanged(state);
   const isSupported = isQuorum(configurationOf(config, state), [config.self, ...role.supporters]);

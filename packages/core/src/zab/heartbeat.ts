@@ -5,7 +5,7 @@ import type { NodeId } from "../protocol.ts";
 import { configurationOf, isQuorum, othersOf } from "./configuration.ts";
 import { announceEpoch } from "./discovery.ts";
 import { andThen, setTimer, unchanged, withRole } from "./effects.ts";
-import { look, voteToAll } from "./election.ts";
+import { discoverIfSupported, look, voteToAll } from "./election.ts";
 import { sendHeartbeats } from "./replication.ts";
 import type { Config, Discovering, Leader, ZabState, ZabStep } from "./types.ts";
 
@@ -18,7 +18,8 @@ export function onHeartbeat(config: Config, state: ZabState): ZabStep {
     case "follower":
       return unchanged(state);
     case "looking":
-      return andThen(voteToAll(config, state), again);
+      // The only voter gets no answer that could end its search.
+      return andThen(voteToAll(config, state), again, (next) => discoverIfSupported(config, next));
     case "discovering":
       return discoverOn(config, state, role);
     case "leader":
