@@ -36,13 +36,30 @@ export function onLaterEpoch(config: Config, state: VrState, from: NodeId, messa
       : onCommittedChunk(config, state, behind, message);
   }
   if (behind === null) return ask(config, state, { from, waited: 0, incoming: null });
-  const waited = behind.waited + (isRepeated(message) ? 1 : 0);
-  // The node that was asked may have ended since. Another one can answer as well, unless a snapshot is on its way.
-  const isElsewhere = isRepeated(message) && behind.from !== from && behind.incoming === null;
-  if (waited < config.resendAfterHeartbeats && !isElsewhere) {
-    return unchanged(withBehind(state, { ...behind, waited }));
-  }
+  const heartbeats = heartbeatsIn(config, message);
+  const waited = behind.waited + heartbeats;
+  // The node that was asked may have ended since. Another one can answer as well, but a snapshot would have to begin again.
+  const isElsewhere = heartbeats > 0 && behind.from !== from && behind.incoming === null;
+  const waitedMax = behind.from === from ? config.resendAfterHeartbeats : patienceOf(config);
+  if (waited < waitedMax && !isElsewhere) return unchanged(withBehind(state, { ...behind, waited }));
   return ask(config, state, { from, waited: 0, incoming: behind.from === from ? behind.incoming : null });
+}
+
+/** The heartbeats without a chunk after which a snapshot is given up. */
+function patienceOf({ resendAfterHeartbeats, silentHeartbeats }: Config): number {
+  return Math.max(resendAfterHeartbeats, silentHeartbeats);
+}
+
+/** A snapshot is also given up after about so many polls. Several nodes may send one at the same time. */
+const POLLS_MAX = 8;
+
+/**
+ * How many heartbeats a message counts for. A node that joins has no timer, so the others' messages are its clock. Without a primary
+ * they send only polls, and may need this node to get one.
+ */
+function heartbeatsIn(config: Config, message: Message): number {
+  const ofPoll = Math.max(1, Math.floor(patienceOf(config) / POLLS_MAX));
+  return message.type === "poll" ? ofPoll : Number(isRepeated(message));
 }
 
 /** Whether the message comes with each heartbeat. */

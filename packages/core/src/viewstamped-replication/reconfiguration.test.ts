@@ -269,6 +269,30 @@ describe("a node of an earlier epoch", () => {
     expect(sent(lost.effects)).toEqual([[a, message(1, getState(1))]]);
   });
 
+  test("asks a node that polls, since nothing else arrives without a primary", () => {
+    const slow = configOf(c, { resendAfterHeartbeats: 64 });
+    const asked = after(slow, behind, from(a, later, { type: "startEpoch" }));
+    expect(sent(after(slow, asked, from(b, later, { type: "poll" })).effects)).toEqual([[b, message(1, getState(1))]]);
+  });
+
+  test.each([
+    { type: "startEpoch", resendAfterHeartbeats: 1, needed: 10 },
+    { type: "poll", resendAfterHeartbeats: 64, needed: 8 },
+  ] as const)(
+    "gives a snapshot up after $needed of another node's $type without a chunk",
+    ({ type, needed, ...options }) => {
+      const config = configOf(c, { ...options, silentHeartbeats: 10 });
+      const place = { index: 3, indexView: later, group: { epoch: 1, start: 2, nodes: [a, b, c] } };
+      const chunk = { type: "newSnapshot", ...place, chunk: 0, count: 2, data: "first", isLast: true } as const;
+      let step = after(config, behind, from(a, later, { type: "startEpoch" }), from(a, later, chunk));
+      const asked = Array.from({ length: needed }, () => {
+        step = after(config, step, from(b, later, { type }));
+        return step.state.volatile.behind?.from;
+      });
+      expect(asked.indexOf(b)).toBe(needed - 1);
+    },
+  );
+
   test("hears of the later one from any node that is there, and gets no uncommitted operations", () => {
     const ahead = disk(later, [command(1, "x"), change(1, a, b), command(later, "y")], {
       commitNumber: 2,
