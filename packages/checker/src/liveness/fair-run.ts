@@ -3,7 +3,7 @@
 import { NO_TASK } from "../engine/system.ts";
 import type { Tasks } from "../engine/system.ts";
 import { Components } from "./components.ts";
-import { OUTSIDE, transitionsOf } from "./graph.ts";
+import { OUTSIDE, transitionsWithin } from "./graph.ts";
 import type { Edges } from "./graph.ts";
 import { loopThrough } from "./loop.ts";
 import { CONDITION } from "./waiting.ts";
@@ -122,15 +122,9 @@ class OwedTasks {
   judgeRaces(component: Int32Array, isInside: (state: number) => boolean): Int32Array | null {
     const { races, targets } = this.#graph;
     if (races.isEmpty) return null;
-    const stays = (transition: number): boolean => isInside(targets.words[transition] as number);
-    const winnerOf = (transition: number): number => races.of(transition).winner;
-    const byState = Array.from(component, (state) => transitionsOf(this.#graph, state));
-    const firing = new Set(byState.flat().filter(stays).map(winnerOf));
-    const avoided = byState.flatMap((transitions) => {
-      const possible = new Set(transitions.filter((transition) => this.#taskOf(transition) !== NO_TASK).map(winnerOf));
-      const isMissed = (task: number): boolean => possible.has(task) && !firing.has(task);
-      return transitions.filter((transition) => stays(transition) && races.of(transition).due.some(isMissed));
-    });
+    const within = transitionsWithin(this.#graph, component, isInside);
+    const firing = new Set(within.map((transition) => races.of(transition).winner));
+    const avoided = within.filter((transition) => races.of(transition).due.some((task) => !firing.has(task)));
     for (const transition of avoided) targets.words[transition] = AVOIDED;
     return avoided.length === 0 ? null : component.slice();
   }

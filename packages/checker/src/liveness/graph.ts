@@ -38,6 +38,17 @@ export function transitionsOf({ first }: Edges, state: number): readonly number[
   return Array.from({ length: (first.words[state + 1] as number) - from }, (_, index) => from + index);
 }
 
+/** The transitions from the states of a component that stay in it. */
+export function transitionsWithin(
+  graph: Edges,
+  component: Int32Array,
+  isInside: (state: number) => boolean,
+): readonly number[] {
+  return [...component]
+    .flatMap((state) => transitionsOf(graph, state))
+    .filter((transition) => isInside(graph.targets.words[transition] as number));
+}
+
 export class Graph {
   readonly numbers: StateNumbers = new StateNumbers();
   /** By level of the search: the number of its first state. */

@@ -1,6 +1,6 @@
 import { NO_TASK } from "../engine/system.ts";
 import type { Tasks } from "../engine/system.ts";
-import { transitionsOf } from "./graph.ts";
+import { transitionsOf, transitionsWithin } from "./graph.ts";
 import type { Edges } from "./graph.ts";
 
 /**
@@ -19,7 +19,8 @@ export function loopThrough(graph: Edges, tasks: Tasks, component: Int32Array, e
 
   const owed = new Set(possibleIn(entry));
   for (const state of component) for (const task of possibleIn(state)) if (tasks.isStrong(task)) owed.add(task);
-  for (const task of dueWithin(graph, inside)) owed.add(task);
+  const racing = graph.races.isEmpty ? [] : transitionsWithin(graph, component, (state) => inside.has(state));
+  for (const transition of racing) for (const task of graph.races.of(transition).due) owed.add(task);
   owed.delete(NO_TASK);
   /** The tasks that a transition satisfies, by itself or by the state that it leads to. */
   const satisfiedBy = (transition: number): readonly number[] => {
@@ -59,13 +60,4 @@ export function loopThrough(graph: Edges, tasks: Tasks, component: Int32Array, e
   while (owed.size > 0) follow(pathTo(at, (transition) => satisfiedBy(transition).length > 0));
   if (at !== entry || loop.length === 0) follow(pathTo(at, (transition) => targetOf(transition) === entry));
   return loop;
-}
-
-/** The strongly fair timers that are due in transitions between these states. */
-function dueWithin(graph: Edges, inside: ReadonlySet<number>): readonly number[] {
-  if (graph.races.isEmpty) return [];
-  return [...inside]
-    .flatMap((state) => transitionsOf(graph, state))
-    .filter((transition) => inside.has(graph.targets.words[transition] as number))
-    .flatMap((transition) => graph.races.of(transition).due);
 }

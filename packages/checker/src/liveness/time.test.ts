@@ -55,6 +55,18 @@ describe.each(["any", "equal"] as const)("with phases %s", (phases) => {
     expect(await alarm({ ada: ticking, bob }, options)).toMatch(/may repeat for ever/);
   });
 
+  test("in the loop of a counterexample, each strongly fair timer fires that is due in it", async () => {
+    const both = [set("tick"), set("tock")];
+    const options: Options = {
+      synchrony: { ...synchrony, timers: { tick: 1, tock: 1 } },
+      fairness: { timeout: "strong" },
+    };
+    const [property] = (await run(scriptedCluster({ bob: { start: both, tick: both, tock: both } }, options)))
+      .properties;
+    const loop = property?.trace?.slice(property.ending?.loop).map(({ action }) => action?.name ?? "");
+    expect(loop?.toSorted()).toEqual(["timeout tick", "timeout tock"]);
+  });
+
   test("crashes of another node don't stop time", async () => {
     const scripts = { ada: { start: [set("tick")], tick: [set("tick")] }, bob: { start: [set("alarm")] } };
     const options: Options = { synchrony, faults: { crashRecovery: "unlimited", mayCrash: ["ada"] } };

@@ -163,10 +163,7 @@ function hasFairRun(edges: Graph<unknown>["edges"], states: ReadonlySet<number>)
     const happening = strong.filter((_, index) => (choice >>> index) % 2 === 1);
     const never = strong.filter((name) => !happening.includes(name));
     const allowed = new Set([...states].filter((state) => !never.some((name) => isPossible(name, state))));
-    const taken = edges.map((own) => {
-      const missed = never.filter((name) => own.some(({ task }) => task?.name === name));
-      return own.filter(({ due = [] }) => !due.some((name) => missed.includes(name)));
-    });
+    const taken = edges.map((own) => own.filter(({ due = [] }) => !due.some((name) => never.includes(name))));
     const ahead = new Map([...allowed].map((state) => [state, reachable(taken, [state], (to) => allowed.has(to))]));
     for (const state of allowed) {
       const together = [...(ahead.get(state) ?? [])].filter((other) => ahead.get(other)?.has(state) === true);
