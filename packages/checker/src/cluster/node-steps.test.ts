@@ -13,7 +13,10 @@ function ticking(options: AutomataOptions) {
       return true;
     },
   };
-  return automata({ ada }, { clients: {}, nodeSteps, ...options });
+  return automata(
+    { ada, bob: ada },
+    { clients: {}, symmetry: { interchangeable: [["ada", "bob"]] }, nodeSteps, ...options },
+  );
 }
 
 test.each<[string, AutomataOptions]>([
@@ -23,7 +26,9 @@ test.each<[string, AutomataOptions]>([
 ])(
   "with %s property, an error in a property of node steps counts just if the budget allows the step",
   async (_, others) => {
-    expect((await run(ticking({ timeouts: 1, ...others }))).failure).toBeNull();
-    expect((await run(ticking({ timeouts: 2, ...others }))).failure?.error.message).toContain("a bug");
+    for (const reduce of [false, "symmetry"] as const) {
+      expect((await run(ticking({ timeouts: 1, ...others }), { reduce })).failure).toBeNull();
+      expect((await run(ticking({ timeouts: 2, ...others }), { reduce })).failure?.error.message).toContain("a bug");
+    }
   },
 );

@@ -92,6 +92,8 @@ class SuccessorSums extends EverySuccessor {
   readonly hi: Int32Array;
   readonly #system: System;
   readonly #orbits: Orbits;
+  /** False for the results of timers. They may be beyond their budgets, where no property applies. */
+  #areTransitions = true;
 
   /** @param count the number of permutations */
   constructor(system: System, images: Images, count: number) {
@@ -108,6 +110,7 @@ class SuccessorSums extends EverySuccessor {
     this.lo.set(this.#orbits.sumsLo);
     this.hi.set(this.#orbits.sumsHi);
     enter(this.#system, { words, at, length, lo: 0, hi: 0 });
+    this.#areTransitions = steps === "successors";
     this.#system[steps](this);
     return this;
   }
@@ -131,7 +134,7 @@ class SuccessorSums extends EverySuccessor {
   emit(length: number, _lo: number, _hi: number, _notes: Notes, action: number): boolean {
     this.#orbits.look({ words: this.words, at: 0, length });
     const { sumsLo, sumsHi } = this.#orbits;
-    const step = 2 * action + (this.#system.isSuspect && this.#breaksNodeStep(length) ? 1 : 0);
+    const step = 2 * action + (this.#areTransitions && this.#system.isSuspect && this.#breaksNodeStep(length) ? 1 : 0);
     for (let index = 0; index < this.lo.length; index++) {
       const first = scrambled((sumsLo[index] as number) ^ scrambled((sumsHi[index] as number) + step));
       this.lo[index] = (this.lo[index] as number) + first;
