@@ -11,7 +11,7 @@ import { emptyLog } from "../log/index.ts";
 import type { NodeId, Protocol } from "../protocol.ts";
 import { onCommit, onPrepare, onStartView } from "./backup.ts";
 import { ask, onEarlierEpoch, onLaterEpoch } from "./behind.ts";
-import { andThen, isNormal, setTimer, unchanged } from "./effects.ts";
+import { andThen, isNormal, primaryOf, setTimer, unchanged } from "./effects.ts";
 import { commitTo } from "./entries.ts";
 import { epochOf, inEpoch } from "./epochs.ts";
 import { getState, onGetState } from "./get-state.ts";
@@ -188,9 +188,9 @@ function onMessage(config: Config, state: VrState, from: NodeId, message: ViewMe
     case "getState":
       return onGetState(config, state, from, message);
     case "newState":
-      return waitOn(state, onNewState(config, state, from, message));
+      return andThen(endPoll(config, state, from), (next) => waitOn(next, onNewState(config, next, from, message)));
     case "newSnapshot":
-      return waitOn(state, onNewSnapshot(config, state, from, message));
+      return andThen(endPoll(config, state, from), (next) => waitOn(next, onNewSnapshot(config, next, from, message)));
     case "readIndex":
       return onReadIndex(config, state, from, message);
     case "readIndexReply":
@@ -198,13 +198,20 @@ function onMessage(config: Config, state: VrState, from: NodeId, message: ViewMe
   }
 }
 
+/** A part of the log shows that the primary is there. A node that went on polling would not use the log, and ask for all of it again. */
+function endPoll(config: Config, state: VrState, from: NodeId): VrStep {
+  const isPrimaryBack = state.volatile.role.type === "polling" && from === primaryOf(config, state);
+  return isPrimaryBack ? follow(config, state) : unchanged(state);
+}
+
 /**
  * The next primary may need a long snapshot before it can begin the view. It does not give the view up while parts of it arrive. If others
- * can lead without that, they don't wait for it.
+ * can lead without that, they don't wait for it. Nor does a backup give its primary up then, whose heartbeats may wait behind many parts.
  */
 function waitOn(before: VrState, step: VrStep): VrStep {
   const { state, effects } = step;
-  const isArriving = state !== before && state.volatile.role.type === "changing";
+  const { role, transfer } = state.volatile;
+  const isArriving = state !== before && (role.type === "changing" || (role.type === "backup" && transfer !== null));
   return isArriving ? { state, effects: [...effects, setTimer("silence")] } : step;
 }
 

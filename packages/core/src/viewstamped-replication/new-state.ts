@@ -62,7 +62,7 @@ export function onNewSnapshot(config: Config, state: VrState, from: NodeId, mess
     const snapshot = { index, view: indexView, group: groupOf(state.durable), chunks: allChunks(received) };
     return andThen(install(withTransfer(state, after), snapshot), more);
   }
-  const kept = withTransfer(state, { ...transfer, incoming: { index, ...received } });
+  const kept = withTransfer(state, { from, agreed: transfer.agreed, incoming: { index, ...received } });
   return isLast ? more(kept) : withoutWaiting(kept);
 }
 

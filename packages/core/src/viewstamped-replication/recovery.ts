@@ -50,9 +50,18 @@ export function onRecoveryResponse(config: Config, state: VrState, from: NodeId,
   const latest = responses.reduce((most, { view }) => Math.max(most, view), durable.view);
   const primary = responses.find(({ node, view }) => view === latest && node === ownerOf(config.nodes, latest));
   if (responses.length < majorityOf(config) || primary === undefined) return unchanged(known);
-  if (latest === durable.view) return getState(config, known, primary.node);
+  if (latest === durable.view) return askIfOverdue(config, known, primary.node, from);
   const entered = { ...known, durable: { ...known.durable, view: latest } };
   return getState(config, withTransfer(entered, null), primary.node);
+}
+
+/** Responses come with each heartbeat. If each brought the parts that are under way again, a slow line would carry little else. */
+function askIfOverdue(config: Config, state: VrState, primary: NodeId, from: NodeId): VrStep {
+  const { transfer } = state.volatile;
+  if (transfer === null) return getState(config, state, primary);
+  const { waited = 0, ...asked } = transfer;
+  if (waited + 1 >= config.resendAfterHeartbeats) return getState(config, withTransfer(state, asked), primary);
+  return unchanged(from === primary ? withTransfer(state, { ...asked, waited: waited + 1 }) : state);
 }
 
 function withDisks(state: VrState, others: readonly number[]): VrState {

@@ -51,6 +51,17 @@ describe("state transfer", () => {
     expect(sent(next.effects)).toContainEqual([c, message(1, prepare(3, ["!"], 3))]);
   });
 
+  test("takes each part for a heartbeat, and ends although the backup has missed its primary in between", () => {
+    const config = configOf(c, { polls: true });
+    const asked = after(config, started(config, disk(1, [])), from(b, 2, startView(3, 1)));
+    const half = after(config, asked, from(b, 2, newState(0, log.slice(0, 2), 3, 3)));
+    expect(half.effects).toContainEqual({ type: "setTimer", timer: "silence" });
+    const polling = after(config, half, timeout("silence"));
+    expect(polling.state.volatile.role.type).toBe("polling");
+    const whole = after(config, polling, from(b, 2, newState(2, log.slice(2), 3)));
+    expect(sent(whole.effects)).toEqual([[b, message(2, prepareOk(3))]]);
+  });
+
   test("waits a few heartbeats where messages may just be slow, and not after a reported loss", () => {
     const config = configOf(b, { resendAfterHeartbeats: 2 });
     const backup = started(config, disk(1, []));
@@ -186,6 +197,18 @@ describe("a node that has lost its disk", () => {
     expect(sent(after(config, lost, timeout("heartbeat")).effects)).toEqual(ask);
     const others = [from(a, 1, prepare(0, ["x"])), from(b, 2, startView(0, 0)), timeout("silence")];
     expect(after(config, lost, ...others).state).toBe(lost.state);
+  });
+
+  test("asks for the log again only after `resendAfterHeartbeats` without a part", () => {
+    const slow = configOf(c, { disk: 1, resendAfterHeartbeats: 3 });
+    const beat = [from(b, ...response(1)), from(a, ...response(1))];
+    const place = { index: 3, indexView: 1, group: GROUP, chunk: 0, count: 3 };
+    const chunk = [from(a, 1, { type: "newSnapshot", ...place, data: "first", isLast: false })];
+    let step = started(slow);
+    const questions = [beat, beat, beat, chunk, beat, beat, beat].map(
+      (inputs) => inputs.flatMap((input) => sent((step = after(slow, step, input)).effects)).length,
+    );
+    expect(questions).toEqual([1, 0, 0, 0, 0, 0, 1]);
   });
 
   test("is answered by nodes that are normal, and by a primary only if it leads", () => {

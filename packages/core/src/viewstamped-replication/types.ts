@@ -151,6 +151,8 @@ export type Transfer = {
   readonly agreed: OpNumber;
   /** The received part of a snapshot. */
   readonly incoming: (ReceivedChunks & { readonly index: OpNumber }) | null;
+  /** In a recovery: the heartbeats since this node has asked, or got a part. Missing for 0. */
+  readonly waited?: number;
 };
 
 /** Others are in a later epoch, and this node has asked `from` for what was committed since. */
