@@ -71,7 +71,8 @@ export function prepare(config: Config, state: MultiPaxosState): MultiPaxosStep 
   if (role.type !== "preparing") return unchanged(state);
   const effects = acceptorsOf(config).flatMap((node) => {
     const known = role.promises.find((from) => from.node === node);
-    if (known?.isWhole === true) return [];
+    // Each question brings a part again, and the copies would delay the next ones more and more. A lost one is asked for after `silence`.
+    if (known !== undefined && (known.isWhole || awaitsParts(role))) return [];
     return [send(config, state, node, { type: "prepare", after: known?.reached ?? delivered })];
   });
   return { state, effects };

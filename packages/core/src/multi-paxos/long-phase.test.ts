@@ -35,9 +35,14 @@ describe("a candidate", () => {
     expect(after(config, silent, part(1), part(2)).state.volatile.role.type).toBe("leader");
   });
 
-  test("does not make the others wait longer when it only repeats its question", () => {
-    const repeated = sent(after(config, waiting, timeout("heartbeat")).effects);
-    expect(repeated.map(([, asked]) => asked)).toMatchObject([{ after: 1 }, { after: 0 }]);
+  test("asks for a part again only after a silence, which does not make the others wait longer", () => {
+    const repeated = (step: MultiPaxosStep) => sent(after(config, step, timeout("heartbeat")).effects);
+    const [next, first] = [
+      [b, { after: 1 }],
+      [c, { after: 0 }],
+    ];
+    expect(repeated(waiting)).toMatchObject([first]);
+    expect(repeated(after(config, waiting, timeout("silence")))).toMatchObject([next, first]);
   });
 
   test("lets a node go first that knows more slots as chosen", () => {

@@ -117,6 +117,7 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
     isRepeated: ({ type }) => type === "promise",
     // Only the next part of a promise need not wait. A late line can bring the questions of many ballots at once.
     waitsFor: (message, earlier) => message.ballot !== earlier.ballot || isSame(message, earlier),
+    helpsRival: ({ type }) => type === "agree",
   },
 
   view(config, state) {

@@ -20,6 +20,7 @@ function begin(triesFirst = 0) {
       triesFirst,
       isRepeated: ({ type }) => type === "promise",
       waitsFor: (message, earlier) => message.ballot === earlier.ballot,
+      helpsRival: ({ type }) => type === "agree",
     },
     lines: {
       arrived: () => new Promise((resolve) => line.arrivals.push(resolve)),
@@ -90,6 +91,20 @@ test("while messages keep arriving slowly, it fires some times at first, and the
   expect(firedIn(200)).toEqual([0, 1, 62, 183]);
   ballots.onProgress();
   expect(firedIn(100)).toEqual([0, 1, 62]);
+});
+
+test("no rival gets help while the timer waits, except just after a full wait", () => {
+  const { line, isSent, holdsAfter } = begin(1);
+  const helps = () => isSent(b, { type: "agree", ballot: 1, value: "" });
+  line.receivingMs = 100;
+  expect([holdsAfter(1_000), helps(), holdsAfter(1_000), helps()]).toEqual([false, true, true, false]);
+  line.receivingMs = 0;
+  expect(helps()).toBe(true);
+  line.receivingMs = 100;
+  for (let second = 0; second < 60; second++) holdsAfter(1_000);
+  expect([holdsAfter(1_000), helps()]).toEqual([true, true]);
+  for (let second = 0; second < 9; second++) holdsAfter(1_000);
+  expect(helps()).toBe(false);
 });
 
 test("an earlier wait does not count against that", () => {

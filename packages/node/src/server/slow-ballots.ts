@@ -32,6 +32,9 @@ const LONG_BYTES = 64 * 1024;
  */
 const WAIT_MAX = 60;
 
+/** After such a wait, other members may begin ballots for so many election timeouts. Their waits end at about the same time. */
+const RIVALS_FREE = 10;
+
 export class SlowBallots<S extends Signature> {
   readonly #options: SlowBallotsOptions<S>;
   readonly #underWay = new Set<{ readonly to: NodeId; readonly message: S["message"]; readonly at: number }>();
@@ -43,6 +46,7 @@ export class SlowBallots<S extends Signature> {
   /** How often the timer has fired on a slow line since the last progress: before any wait, and at the end of one. */
   #tries = 0;
   #fullWaits = 0;
+  #rivalsFreeUntil = -Infinity;
 
   constructor(options: SlowBallotsOptions<S>) {
     this.#options = options;
@@ -51,6 +55,7 @@ export class SlowBallots<S extends Signature> {
   /** Calls `send`, unless the message is to be dropped. */
   pass(to: NodeId, message: S["message"], send: () => void): void {
     const { ballots, lines, clock, electionMs } = this.#options;
+    if (ballots.helpsRival?.(message) === true && this.#holdsRivals(clock.now())) return;
     if (!ballots.isRepeated(message) || sizeOf(message) < LONG_BYTES) return send();
     if ([...this.#underWay].some((sent) => sent.to === to && ballots.waitsFor(message, sent.message))) return;
     send();
@@ -88,10 +93,16 @@ export class SlowBallots<S extends Signature> {
     const from = wait !== null && now - wait.last < 3 * electionMs ? wait.from : now;
     if (now - from >= WAIT_MAX * 2 ** this.#fullWaits * electionMs) {
       this.#fullWaits += 1;
+      this.#rivalsFreeUntil = now + RIVALS_FREE * electionMs;
       return false;
     }
     this.#wait = { from, last: now };
     return true;
+  }
+
+  /** Members that are at neither end of the long message don't know of it. Their timers fire, so they must get no help. */
+  #holdsRivals(now: number): boolean {
+    return this.#wait !== null && now >= this.#rivalsFreeUntil && this.#isSlow(now);
   }
 
   #isSlow(now: number): boolean {
