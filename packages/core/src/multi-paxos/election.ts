@@ -69,10 +69,11 @@ export function campaign(config: Config, state: MultiPaxosState, ballot: Ballot)
 export function prepare(config: Config, state: MultiPaxosState): MultiPaxosStep {
   const { delivered, role } = state.volatile;
   if (role.type !== "preparing") return unchanged(state);
+  // On a slow line, copies of a part delay the next ones more and more. So where losses are rare, a lost one waits for `silence`.
+  const isPatient = awaitsParts(role) && config.resendAfterHeartbeats > 1;
   const effects = acceptorsOf(config).flatMap((node) => {
     const known = role.promises.find((from) => from.node === node);
-    // Each question brings a part again, and the copies would delay the next ones more and more. A lost one is asked for after `silence`.
-    if (known !== undefined && (known.isWhole || awaitsParts(role))) return [];
+    if (known !== undefined && (known.isWhole || isPatient)) return [];
     return [send(config, state, node, { type: "prepare", after: known?.reached ?? delivered })];
   });
   return { state, effects };

@@ -35,12 +35,14 @@ describe("a candidate", () => {
     expect(after(config, silent, part(1), part(2)).state.volatile.role.type).toBe("leader");
   });
 
-  test("asks for a part again only after a silence, which does not make the others wait longer", () => {
-    const repeated = (step: MultiPaxosStep) => sent(after(config, step, timeout("heartbeat")).effects);
+  test("asks for a part again with each heartbeat, or after a silence if losses are rare", () => {
+    const repeated = (step: MultiPaxosStep, resendAfterHeartbeats = 64) =>
+      sent(after(configOf(a, { resendAfterHeartbeats }), step, timeout("heartbeat")).effects);
     const [next, first] = [
       [b, { after: 1 }],
       [c, { after: 0 }],
     ];
+    expect(repeated(waiting, 1)).toMatchObject([next, first]);
     expect(repeated(waiting)).toMatchObject([first]);
     expect(repeated(after(config, waiting, timeout("silence")))).toMatchObject([next, first]);
   });

@@ -36,30 +36,32 @@ export function onLaterEpoch(config: Config, state: VrState, from: NodeId, messa
       : onCommittedChunk(config, state, behind, message);
   }
   if (behind === null) return ask(config, state, { from, waited: 0, incoming: null });
-  const heartbeats = heartbeatsIn(config, message);
-  const waited = behind.waited + heartbeats;
-  // The node that was asked may have ended since. Another one can answer as well, but a snapshot would have to begin again.
-  const isElsewhere = heartbeats > 0 && behind.from !== from && behind.incoming === null;
-  const waitedMax = behind.from === from ? config.resendAfterHeartbeats : patienceOf(config);
-  if (waited < waitedMax && !isElsewhere) return unchanged(withBehind(state, { ...behind, waited }));
+  const counted = withMessage(behind, from, message);
+  if (!isOverdue(config, counted, from, message)) return unchanged(withBehind(state, counted));
   return ask(config, state, { from, waited: 0, incoming: behind.from === from ? behind.incoming : null });
 }
 
-/** The heartbeats without a chunk after which a snapshot is given up. */
-function patienceOf({ resendAfterHeartbeats, silentHeartbeats }: Config): number {
-  return Math.max(resendAfterHeartbeats, silentHeartbeats);
+/**
+ * Counts a message as time. A node that joins has no timer, so the others' messages are its clock. Without a primary they send only
+ * polls, and may need this node to get one.
+ */
+function withMessage(behind: Behind, from: NodeId, message: Message): Behind {
+  const isPoll = message.type === "poll";
+  const { polls = 0, ...others } = behind;
+  const later = from === behind.from ? 0 : polls + Number(isPoll);
+  const waited = behind.waited + Number(isPoll || isRepeated(message));
+  return { ...others, waited, ...(later === 0 ? {} : { polls: later }) };
 }
 
-/** A snapshot is also given up after about so many polls. Several nodes may send one at the same time. */
+/** A node that is silent during so many polls of the others counts as ended. If it ran, it would poll as often as each of them. */
 const POLLS_MAX = 8;
 
-/**
- * How many heartbeats a message counts for. A node that joins has no timer, so the others' messages are its clock. Without a primary
- * they send only polls, and may need this node to get one.
- */
-function heartbeatsIn(config: Config, message: Message): number {
-  const ofPoll = Math.max(1, Math.floor(patienceOf(config) / POLLS_MAX));
-  return message.type === "poll" ? ofPoll : Number(isRepeated(message));
+/** Whether to ask the sender of a message now. The node that was asked may have ended, but with another one a snapshot begins again. */
+function isOverdue(config: Config, behind: Behind, from: NodeId, message: Message): boolean {
+  const { waited, incoming, polls = 0 } = behind;
+  const isLate = waited >= config.resendAfterHeartbeats;
+  const isGone = polls >= POLLS_MAX || (isLate && waited >= config.silentHeartbeats);
+  return behind.from === from ? isLate : isGone || (incoming === null && isRepeated(message));
 }
 
 /** Whether the message comes with each heartbeat. */
@@ -121,7 +123,7 @@ function onCommittedChunk(config: Config, state: VrState, behind: Behind, messag
       (next) => goOn(config, next, behind.from, view),
     );
   }
-  const kept: Behind = { ...behind, waited: 0, incoming: { index, ...received } };
+  const kept: Behind = { from: behind.from, waited: 0, incoming: { index, ...received } };
   return isLast ? ask(config, state, kept) : unchanged(withBehind(state, kept));
 }
 

@@ -16,7 +16,7 @@ export type VrOptions = FlowOptions & {
    */
   readonly polls?: boolean;
   /**
-   * A backup asks for operations that it lacks after so many heartbeats without any. Default: 1, which is right if links keep the
+   * A node asks for operations that it lacks after so many heartbeats without any, also in a recovery. Default: 1, which is right if links keep the
    * order of messages. Where heartbeats overtake others, messages may just be slow. `reportLoss` does not wait for it.
    */
   readonly resendAfterHeartbeats?: number;

@@ -269,10 +269,13 @@ describe("a node of an earlier epoch", () => {
     expect(sent(lost.effects)).toEqual([[a, message(1, getState(1))]]);
   });
 
-  test("asks a node that polls, since nothing else arrives without a primary", () => {
+  test("asks another node that polls, but not while the first one does too", () => {
     const slow = configOf(c, { resendAfterHeartbeats: 64 });
-    const asked = after(slow, behind, from(a, later, { type: "startEpoch" }));
-    expect(sent(after(slow, asked, from(b, later, { type: "poll" })).effects)).toEqual([[b, message(1, getState(1))]]);
+    const [own, other] = [from(a, later, { type: "poll" }), from(b, later, { type: "poll" })];
+    const seven = Array.from({ length: 7 }, () => other);
+    const waiting = after(slow, behind, own, ...seven, own, ...seven);
+    expect(waiting.state.volatile.behind).toMatchObject({ from: a, waited: 15 });
+    expect(sent(after(slow, waiting, other).effects)).toEqual([[b, message(1, getState(1))]]);
   });
 
   test.each([

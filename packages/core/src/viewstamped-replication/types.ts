@@ -160,6 +160,8 @@ export type Behind = {
   readonly from: NodeId;
   /** The heartbeats since this node has asked. */
   readonly waited: number;
+  /** The polls of other nodes since the last message of `from`. Missing for 0. */
+  readonly polls?: number;
   readonly incoming: Transfer["incoming"];
 };
 
