@@ -37,6 +37,8 @@ export type AdmissionOptions = {
   readonly onAdmitted: () => void;
   /** Called with the lists that have come so far, while they are not enough. */
   readonly onWaiting: (listings: ReadonlyMap<MemberId, Listing>) => void;
+  /** Called instead while this member waits for all, with those that have not answered as founders. */
+  readonly onMissing?: (members: readonly MemberId[]) => void;
   /** Called for each connection to a member of an earlier version, which can't admit this one, until others have. */
   readonly onUnable: () => void;
   /** Called if a restored directory continues although this member has another history. */
@@ -54,8 +56,8 @@ export class Admission {
   readonly #listings = new Map<MemberId, Listing>();
   /** The members whose data don't belong to the same history. */
   readonly #mismatched = new Set<MemberId>();
-  /** Whether all members that have answered were founding, so that nothing shows that the cluster has begun. */
-  #isAmongFounders = true;
+  /** Whether a member that takes part has answered. Nothing else shows that the cluster has begun. */
+  #hasBegun = false;
 
   constructor(options: AdmissionOptions) {
     this.#options = options;
@@ -113,7 +115,7 @@ export class Admission {
     this.#meet(other);
     if (this.isAdmitted) return null;
     this.#support.set(of, wasFounding);
-    this.#isAmongFounders &&= other.standing === "founding";
+    this.#hasBegun ||= other.standing === "admitted";
     this.#review();
     // The other member takes part, but did not begin together with this one, so there is a history already.
     if (this.#record.standing === "founding" && other.standing === "admitted" && !wasFounding) {
@@ -132,7 +134,10 @@ export class Admission {
     }
     this.#listings.set(by, listing);
     this.#review();
-    if (!this.isAdmitted && !this.#isHeldBack) this.#options.onWaiting(this.#listings);
+    if (this.isAdmitted) return;
+    const { others, onMissing, onWaiting } = this.#options;
+    if (this.#isHeldBack) onMissing?.(others.filter((id) => this.#support.get(id) !== true));
+    else onWaiting(this.#listings);
   }
 
   /** The same as `onAnswer` if there was an error instead. Only an earlier version may lack an answer. */
@@ -156,7 +161,7 @@ export class Admission {
 
   /** Whether the support of a majority is not enough. Four new directories of five could otherwise admit each other. */
   get #isHeldBack(): boolean {
-    return this.#options.waitsForAll === true && this.#record.standing === "founding" && this.#isAmongFounders;
+    return this.#options.waitsForAll === true && !this.#hasBegun;
   }
 
   #introduction(): Introduction {

@@ -28,6 +28,12 @@ test.each([3, 4, 5])("if all disks of %i but one are lost, the empty ones wait, 
   expect(empty.every(({ errors }) => errors.length > 0)).toBe(true);
 });
 
+test("an empty member whose flags say that the cluster exists does not show that", () => {
+  const empty = [new Place("m1", 5, "joining", null), ...placesOf(5).slice(1, 4)].map(waiting);
+  meetAll(...empty);
+  expect(admitted(...empty)).not.toContain(true);
+});
+
 test("a founder that went down while the others began does not need all of them later", () => {
   const [late, ...others] = placesOf(5).map(waiting) as [Place, ...Place[]];
   for (const other of others) other.meet(late);

@@ -54,8 +54,11 @@ test("with --initial-cluster-quorum all, two lost disks of three do not begin an
   await Promise.all(cluster.names.map((name) => cluster.stop(name)));
   const lost = ["m2", "m3"];
   for (const name of lost) lose(name);
+  const logged = cluster.log.length;
   const empty = await Promise.all(lost.map((name) => cluster.run(name)));
   await expect(cluster.node("m2").member.propose(put("key", "other"))).rejects.toThrow();
+  const isNamed = (line: string) => /^m2 warn .*waits until these members run.*"missing":"m1"/.test(line);
+  await cluster.until("m2 names the missing member", () => cluster.log.slice(logged).some(isNamed));
   await cluster.run("m1");
   for (const { failed } of empty) expect(await failed).toBeInstanceOf(AdmissionError);
   for (const name of lost) cluster.forget(name);

@@ -115,6 +115,7 @@ export function openAdmission(given: {
   }
   let hasWarned = false;
   let loggedLists = "";
+  let loggedMissing = "";
   return new Admission({
     self: identity.memberId,
     dataDir,
@@ -139,6 +140,18 @@ export function openAdmission(given: {
       log.info(
         { lists },
         "this member waits until a majority of the other voters runs, and all of these name the same voters",
+      );
+    },
+    onMissing: (ids) => {
+      const missing = identity.members
+        .filter(({ id }) => ids.includes(id))
+        .map(({ name }) => name)
+        .join(", ");
+      if (missing === loggedMissing) return;
+      loggedMissing = missing;
+      log.warn(
+        { missing },
+        "with --initial-cluster-quorum all, the cluster waits until these members run, with --initial-cluster-state new",
       );
     },
     onUnable: () => {

@@ -178,7 +178,7 @@ export const FLAGS: { readonly [N in FlagName]: Flag<FlagValues[N]> } = {
   },
   "initial-cluster-quorum": {
     group: "Clustering",
-    takes: "<share>",
+    takes: "<who>",
     fallback: "majority",
     help: "how many members a new cluster waits for: majority, or all, which is safer",
     schema: oneOf("majority", "all"),
