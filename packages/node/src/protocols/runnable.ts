@@ -71,7 +71,7 @@ export type Ballots<S extends Signature> = {
   readonly isRepeated: (message: S["message"]) => boolean;
   /** Whether such a message is dropped while an earlier one is on its way to the same member. */
   readonly waitsFor: (message: S["message"], earlier: S["message"]) => boolean;
-  /** Whether a message lets another member begin a ballot. It is dropped while the timer waits. */
+  /** Whether a message lets another member begin a ballot. While the timer waits, only the receiver of the long message gets one. */
   readonly helpsRival?: (message: S["message"]) => boolean;
 };
 

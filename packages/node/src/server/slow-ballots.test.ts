@@ -93,11 +93,14 @@ test("while messages keep arriving slowly, it fires some times at first, and the
   expect(firedIn(100)).toEqual([0, 1, 62]);
 });
 
-test("no rival gets help while the timer waits, except just after a full wait", () => {
-  const { line, isSent, holdsAfter } = begin(1);
-  const helps = () => isSent(b, { type: "agree", ballot: 1, value: "" });
+test("no third member gets help while the timer waits, except just after a full wait", async () => {
+  const { line, isSent, arrive, holdsAfter } = begin(1);
+  const helps = (to = b) => isSent(to, { type: "agree", ballot: 1, value: "" });
+  isSent(a, long(1));
+  await arrive();
   line.receivingMs = 100;
   expect([holdsAfter(1_000), helps(), holdsAfter(1_000), helps()]).toEqual([false, true, true, false]);
+  expect(helps(a)).toBe(true);
   line.receivingMs = 0;
   expect(helps()).toBe(true);
   line.receivingMs = 100;

@@ -47,6 +47,8 @@ export class SlowBallots<S extends Signature> {
   #tries = 0;
   #fullWaits = 0;
   #rivalsFreeUntil = -Infinity;
+  /** The receiver of the last long message since the last progress. */
+  #lastReceiver: NodeId | null = null;
 
   constructor(options: SlowBallotsOptions<S>) {
     this.#options = options;
@@ -55,12 +57,13 @@ export class SlowBallots<S extends Signature> {
   /** Calls `send`, unless the message is to be dropped. */
   pass(to: NodeId, message: S["message"], send: () => void): void {
     const { ballots, lines, clock, electionMs } = this.#options;
-    if (ballots.helpsRival?.(message) === true && this.#holdsRivals(clock.now())) return;
+    if (ballots.helpsRival?.(message) === true && this.#holdsRival(to, clock.now())) return;
     if (!ballots.isRepeated(message) || sizeOf(message) < LONG_BYTES) return send();
     if ([...this.#underWay].some((sent) => sent.to === to && ballots.waitsFor(message, sent.message))) return;
     send();
     const sent = { to, message, at: clock.now() };
     this.#underWay.add(sent);
+    this.#lastReceiver = to;
     void lines.arrived(to).then(() => {
       this.#underWay.delete(sent);
       if (clock.now() - sent.at >= electionMs / 2 && this.#isAlive(to)) this.#slowArrivalAt = clock.now();
@@ -74,7 +77,7 @@ export class SlowBallots<S extends Signature> {
 
   /** Called when something is chosen, or there is a new leader. */
   onProgress(): void {
-    [this.#tries, this.#fullWaits, this.#wait] = [0, 0, null];
+    [this.#tries, this.#fullWaits, this.#wait, this.#lastReceiver] = [0, 0, null, null];
   }
 
   /** Called when a timer is due. Returns whether it should begin again instead of firing. */
@@ -100,9 +103,10 @@ export class SlowBallots<S extends Signature> {
     return true;
   }
 
-  /** Members that are at neither end of the long message don't know of it. Their timers fire, so they must get no help. */
-  #holdsRivals(now: number): boolean {
-    return this.#wait !== null && now >= this.#rivalsFreeUntil && this.#isSlow(now);
+  /** Members that are at neither end of the long message don't know of it. Their timers fire, so its sender does not help them. */
+  #holdsRival(rival: NodeId, now: number): boolean {
+    const isThird = this.#lastReceiver !== null && rival !== this.#lastReceiver;
+    return isThird && this.#wait !== null && now >= this.#rivalsFreeUntil && this.#isSlow(now);
   }
 
   #isSlow(now: number): boolean {
