@@ -10,7 +10,10 @@ export type Poll = Header & { readonly type: "poll" };
 /** The sender does. The ballot is the highest that it has promised. */
 export type Agree = Header & { readonly type: "agree" };
 
-/** Phase 1a, for all slots after `after`: asks for a promise to accept nothing below the ballot, and for the accepted proposals. */
+/**
+ * Phase 1a, for all slots after `after`: asks for a promise to accept nothing below the ballot, and for the accepted proposals. With
+ * `GOES_ON` of `long-phase.ts` as `after`, it only asks the acceptor to wait.
+ */
 export type Prepare = Header & { readonly type: "prepare"; readonly after: Slot };
 /**
  * Phase 1b: the promise, with the first accepted proposals after `after`. The sender's last one is in the slot `last`; the

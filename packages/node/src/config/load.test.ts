@@ -51,6 +51,11 @@ function file(name: string, text: string): string {
 }
 
 describe("the result", () => {
+  test("--initial-cluster-quorum reaches the member, and takes no number", () => {
+    expect(options({ "initial-cluster-quorum": "all" }).initialClusterQuorum).toBe("all");
+    expect(problems({ "initial-cluster-quorum": "3" }).join()).toMatch(/initial-cluster-quorum.*majority.*all/);
+  });
+
   test("a member without flags is a single-member cluster, with etcd's defaults", () => {
     expect(options()).toEqual({
       name: "default",
