@@ -39,7 +39,10 @@ export function sendHeartbeats(config: Config, state: FixedLeaderState): FixedLe
 /** The same when the heartbeat timer fires. */
 export function sendTimedHeartbeats(config: Config, state: FixedLeaderState): FixedLeaderStep {
   return sendToEach(state, (leader, progress) => {
-    return flowOrAsk(outboxFor(config, state, leader, progress.node), afterHeartbeat(config, progress));
+    return flowOrAsk(
+      outboxFor(config, state, leader, progress.node),
+      afterHeartbeat(config, progress, state.durable.snapshot),
+    );
   });
 }
 

@@ -21,10 +21,21 @@ export function silenceLimits({ silentHeartbeats = 10, resendAfterHeartbeats }: 
   return limits;
 }
 
-/** Counts a heartbeat. A follower without an answer for long is only asked where the logs agree, since it would not get anything else. */
-export function afterHeartbeat<S extends LogSnapshot>(limits: SilenceLimits, progress: Progress<S>): Progress<S> {
+/**
+ * Counts a heartbeat. A follower without an answer for long is only asked where the logs agree, since it would not get anything else.
+ *
+ * With `resendAfterHeartbeats`, the transfer of the leader's `latest` snapshot goes on. That takes no further memory, and if one chunk
+ * takes so long, each new transfer would end after its first.
+ */
+export function afterHeartbeat<S extends LogSnapshot>(
+  limits: SilenceLimits,
+  progress: Progress<S>,
+  latest: S | null = null,
+): Progress<S> {
   const silentMax = Math.max(limits.silentHeartbeats, limits.resendAfterHeartbeats ?? 0);
   const counted = { ...progress, silent: Math.min(progress.silent + 1, silentMax) };
   const isGivenUp = counted.silent === silentMax && progress.type !== "probe";
-  return isGivenUp ? asProbe(counted, progress.match) : counted;
+  const sendsLatest = progress.type === "snapshot" && progress.snapshot.index === latest?.index;
+  const isKept = sendsLatest && limits.resendAfterHeartbeats !== undefined;
+  return isGivenUp && !isKept ? asProbe(counted, progress.match) : counted;
 }
