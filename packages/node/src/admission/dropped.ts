@@ -5,7 +5,7 @@
 
 import type { NodeId } from "@quorate/core";
 import type { Peers } from "../peers/index.ts";
-import { tellDropped } from "../server/tell-dropped.ts";
+import { tellDropped } from "../server/notices.ts";
 
 export class DroppedMessages {
   readonly #senders = new Set<NodeId>();

@@ -107,7 +107,7 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
 
     async arrived(to) {
       const channels = peers.get(to);
-      await (channels?.bulk.isBypassed === true ? channels.prompt : channels?.bulk)?.arrived();
+      if (channels !== undefined) await Promise.all([channels.prompt.arrived(), channelFor(channels, true).arrived()]);
     },
 
     receivingMs: () => listener.receivingMs,

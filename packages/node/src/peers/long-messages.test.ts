@@ -25,9 +25,12 @@ test("both sides know of a long message's way, also of the one that makes the co
   acquaint(a, b);
   await until(() => isConnected(a, b));
   await a.peers.arrived(b.id);
-  a.peers.send(b.id, new Uint8Array(3_000_000));
+  a.peers.send(b.id, new Uint8Array(30_000));
   await a.peers.arrived(b.id);
   expect(b.got).toHaveLength(1);
+  a.peers.send(b.id, new Uint8Array(3_000_000));
+  await a.peers.arrived(b.id);
+  expect(b.got).toHaveLength(2);
   expect(b.peers.receivingMs()).toBeGreaterThan(0);
 });
 

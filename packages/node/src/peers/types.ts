@@ -139,7 +139,7 @@ export type Peers = {
    * @throws CodecError if the message is not plain data
    */
   send(to: NodeId, message: Plain, isInOrder?: boolean, isBulk?: boolean): boolean;
-  /** Resolves when all long messages that were sent to this peer so far have arrived, or are lost. */
+  /** Resolves when all messages that were sent to this peer so far have arrived, or are lost. */
   arrived(to: NodeId): Promise<void>;
   /** The longest time that a peer's message has taken so far, of those that were arriving during the last `pingMs`; else 0. */
   receivingMs(): number;

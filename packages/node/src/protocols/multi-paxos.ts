@@ -117,7 +117,9 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
     isRepeated: ({ type }) => type === "promise",
     // Only the next part of a promise need not wait. A late line can bring the questions of many ballots at once.
     waitsFor: (message, earlier) => message.ballot !== earlier.ballot || isSame(message, earlier),
-    helpsRival: ({ type }) => type === "agree",
+    // A candidate asks again with each heartbeat. Ten copies a second of this size take a third of 1 Mbit/s.
+    longBytes: 4 * 1024,
+    hasBystanders: true,
   },
 
   view(config, state) {

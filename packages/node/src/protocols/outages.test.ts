@@ -15,12 +15,12 @@ const JOINING = nodeId("new");
 const broadcast = (length: number) => ({ type: "broadcast", commands: Array.from({ length }, () => "x") }) as const;
 
 /** A cluster for each seed, with its leader. */
-function clustersOf<S extends Signature>(runnable: Runnable<S>, options: Omit<TimedOptions, "seed">) {
-  return SEEDS.map((seed) => {
+async function* clustersOf<S extends Signature>(runnable: Runnable<S>, options: Omit<TimedOptions, "seed">) {
+  for (const seed of SEEDS) {
     const members = new TimedMembers(runnable, { ...options, seed });
-    members.wait(10_000);
-    return { members, leader: members.leader(0) };
-  });
+    await members.wait(10_000);
+    yield { members, leader: await members.leader(0) };
+  }
 }
 
 function testOutages<S extends Signature>(runnable: Runnable<S>): void {
@@ -36,32 +36,32 @@ function testOutages<S extends Signature>(runnable: Runnable<S>): void {
       [0, 3],
       [0, 5],
       [1, 5],
-    ])("commits 8,000 commands of a dead leader, which %i of %i lack", (lacking, size) => {
-      for (const { members, leader } of clustersOf(runnable, { ...lines, size })) {
+    ])("commits 8,000 commands of a dead leader, which %i of %i lack", async (lacking, size) => {
+      for await (const { members, leader } of clustersOf(runnable, { ...lines, size })) {
         const missed = members.running.filter((id) => id !== leader).slice(0, lacking);
         members.isCut = (from, to) => from === leader && missed.includes(to);
         members.request(leader, broadcast(8_000));
         members.kill(leader);
-        expect(members.view(members.leader(OUTAGE_MS_MAX)).commitIndex).toBeGreaterThanOrEqual(8_000);
+        expect(members.view(await members.leader(OUTAGE_MS_MAX)).commitIndex).toBeGreaterThanOrEqual(8_000);
       }
     });
 
-    test.each(["log", "snapshot"])("goes on if the leader dies while a needed new member gets the %s", (what) => {
-      for (const { members, leader } of clustersOf(runnable, { ...lines, size: 3 })) {
+    test.each(["log", "snapshot"])("goes on if the leader dies while a needed new member gets the %s", async (what) => {
+      for await (const { members, leader } of clustersOf(runnable, { ...lines, size: 3 })) {
         members.request(leader, broadcast(16_000));
-        members.wait(2_000);
+        await members.wait(2_000);
         const chunks = Array.from({ length: 3_000 }, () => "chunk");
         for (const id of what === "snapshot" ? members.running : [])
           members.request(id, { type: "compact", index: members.view(id).commitIndex, chunks });
         members.request(leader, changeMembership([...members.running, JOINING], []));
-        members.wait(5_000);
-        const source = members.leader(0);
+        await members.wait(5_000);
+        const source = await members.leader(0);
         members.start(JOINING);
         members.request(source, runnable.reportLoss(JOINING));
-        members.wait(50 + 2 * lines.roundTripMs);
+        await members.wait(50 + 2 * lines.roundTripMs);
         expect(members.view(JOINING).commitIndex).toBeLessThan(16_000);
         members.kill(source);
-        expect(members.view(members.leader(2 * OUTAGE_MS_MAX)).voters).toContain(JOINING);
+        expect(members.view(await members.leader(2 * OUTAGE_MS_MAX)).voters).toContain(JOINING);
       }
     });
   });

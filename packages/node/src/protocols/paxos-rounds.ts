@@ -96,6 +96,8 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
     triesFirst: 0,
     isRepeated: ({ type }) => type === "consensus" || type === "messages",
     waitsFor: isSame,
+    longBytes: 64 * 1024,
+    hasBystanders: false,
   },
 
   isEarly: (message, state) => message.type === "consensus" && message.round > latestDurable(state).instance.round,

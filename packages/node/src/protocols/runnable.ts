@@ -71,8 +71,10 @@ export type Ballots<S extends Signature> = {
   readonly isRepeated: (message: S["message"]) => boolean;
   /** Whether such a message is dropped while an earlier one is on its way to the same member. */
   readonly waitsFor: (message: S["message"], earlier: S["message"]) => boolean;
-  /** Whether a message lets another member begin a ballot. While the timer waits, only the receiver of the long message gets one. */
-  readonly helpsRival?: (message: S["message"]) => boolean;
+  /** From this size on such a message is long. It then costs a ping, which shows when it has arrived. */
+  readonly longBytes: number;
+  /** Whether some members neither send nor get the long messages of a ballot, and have to be told of them. */
+  readonly hasBystanders: boolean;
 };
 
 /** A protocol that a node can run. */

@@ -54,13 +54,3 @@ test.each([
   });
   expect(found).toBe(isDropped);
 });
-
-test("with multi-paxos, only an answer to a poll helps a rival", () => {
-  const helping = protocols.get("multi-paxos")?.((runnable) =>
-    ["poll", "agree", "superseded"].filter((type) => {
-      const message = runnable.readMessage({ type, cluster: "c", ballot: 1 });
-      return message !== null && runnable.ballots?.helpsRival?.(message) === true;
-    }),
-  );
-  expect(helping).toEqual(["agree"]);
-});

@@ -28,6 +28,8 @@ export type Question =
   | { readonly type: "addresses"; readonly peerUrls: readonly string[] }
   /** Tells a member that messages from it were dropped. Earlier versions don't know it. */
   | { readonly type: "dropped" }
+  /** Tells a member that a ballot waits for a long message. Earlier versions don't know it. */
+  | { readonly type: "slowBallot" }
   /** Asks for the member's leader, or null. Earlier versions don't know it. */
   | { readonly type: "leader" }
   /** Asks for the cluster's identity. A joining member asks this, since it only knows addresses. */
@@ -47,6 +49,7 @@ const question: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("acknowledged") }),
   z.strictObject({ type: z.literal("addresses"), peerUrls: z.array(z.string()) }),
   z.strictObject({ type: z.literal("dropped") }),
+  z.strictObject({ type: z.literal("slowBallot") }),
   z.strictObject({ type: z.literal("leader") }),
   z.strictObject({ type: z.literal("cluster") }),
 ]);

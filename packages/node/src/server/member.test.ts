@@ -32,7 +32,9 @@ type Forward = Parameters<MemberOptions["replicate"]>[1];
 function follower(
   ask: () => Promise<Plain>,
   change: Partial<Pick<Replication, "propose" | "linearize" | "store" | "followers" | "hasFixedMembers">> &
-    Partial<Pick<Replication, "view" | "transferLeadership"> & Pick<MemberOptions["peers"], "status">> &
+    Partial<
+      Pick<Replication, "view" | "transferLeadership" | "onToldSlowBallot"> & Pick<MemberOptions["peers"], "status">
+    > &
     Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure" | "clock">> &
     Partial<Pick<MemberOptions["events"], "onSetback">> = {},
 ): { readonly member: Member; readonly forward: Forward; readonly listener: ReplicationListener | null } {
@@ -52,6 +54,7 @@ function follower(
     hasNoLearners: false,
     shortenFirstWait: () => undefined,
     reportLoss: () => undefined,
+    onToldSlowBallot: change.onToldSlowBallot ?? (() => undefined),
     changeMembership: () => false,
     keepsAcknowledged: true,
     acknowledgedBy: () => null,
@@ -129,6 +132,14 @@ test("a member that has dropped messages tells their sender", () => {
   const ask = vi.fn(never);
   follower(ask).listener?.onDropped(leader);
   expect(ask).toHaveBeenCalledWith(leader, { type: "dropped" }, expect.any(Number));
+});
+
+test("a slow ballot at one member is told to the replication of another", async () => {
+  const [ask, onToldSlowBallot] = [vi.fn(never), vi.fn()];
+  follower(ask).listener?.onSlowBallot(leader);
+  expect(ask).toHaveBeenCalledWith(leader, { type: "slowBallot" }, expect.any(Number));
+  await follower(never, { onToldSlowBallot }).member.answer(leader, { type: "slowBallot" });
+  expect(onToldSlowBallot).toHaveBeenCalledOnce();
 });
 
 test("a stopping member asks the others for their leader only if it has handed leadership over", async () => {

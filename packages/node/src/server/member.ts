@@ -52,7 +52,7 @@ import type { Replication } from "./replication-types.ts";
 import { snapshotFile } from "./snapshot-file.ts";
 import { PendingBytes } from "./pending-bytes.ts";
 import { SpaceAlarm } from "./quota.ts";
-import { tellDropped } from "./tell-dropped.ts";
+import { tellDropped, tellSlowBallot } from "./notices.ts";
 
 export class Member implements Backend {
   readonly clusterId: string;
@@ -347,6 +347,9 @@ export class Member implements Backend {
       case "dropped":
         this.onLoss(from);
         return null;
+      case "slowBallot":
+        this.#replication.onToldSlowBallot();
+        return null;
       case "leader":
         return this.view.leader;
       case "acknowledged":
@@ -409,6 +412,7 @@ export class Member implements Backend {
       onApplyFailed: (index, command, error) => events.onApplyFailed?.(index, command, error),
       onMessageHeld: () => events.onMessageHeld?.(),
       onDropped: (from) => tellDropped(this.#options.peers, from),
+      onSlowBallot: (voter) => tellSlowBallot(this.#options.peers, voter),
       onCompacted: (before) => {
         for (const listener of this.#appliedListeners) listener(before);
       },

@@ -23,6 +23,8 @@ export type ReplicationListener = {
   onMessageHeld(): void;
   /** Messages of that member were dropped for the same reason, and it should send them again now. */
   onDropped(from: NodeId): void;
+  /** A ballot waits for a long message here, and that voter should be told. */
+  onSlowBallot(voter: NodeId): void;
   onFlush(ms: number): void;
   onPause(ms: number): void;
   onHung(isHung: boolean): void;

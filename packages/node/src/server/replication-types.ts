@@ -78,6 +78,8 @@ export type Replication = {
   shortenFirstWait(roundTripMs: number): void;
   /** Messages to that member may have been lost. */
   reportLoss(to: NodeId): void;
+  /** A ballot waits for a long message at another member. */
+  onToldSlowBallot(): void;
   followers(): readonly Follower[] | null;
   /** See `Runnable`. */
   readonly keepsAcknowledged: boolean;

@@ -133,8 +133,13 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#repeated = new RepeatedAnswers(repeats, setup.heartbeatMs / 2, clock);
     const { electionMs, heartbeatMs } = setup;
     const { ballots } = runnable;
+    const tellSlow = (): void => {
+      for (const voter of this.#view.voters) if (voter !== setup.self) listener.onSlowBallot(voter);
+    };
     this.#ballots =
-      ballots === undefined ? null : new SlowBallots({ ballots, lines: options.lines, heartbeatMs, electionMs, clock });
+      ballots === undefined
+        ? null
+        : new SlowBallots({ ballots, lines: options.lines, heartbeatMs, electionMs, clock, tellSlow });
     this.#saver = new StateSaver({
       storage,
       limits: options.compaction,
@@ -337,6 +342,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // An election takes two round trips, and votes may be split if another member begins in that time.
     const leastMs = Math.max(setup.heartbeatMs, 2 * roundTripMs);
     this.#shell.shorten(runnable.firstWait, leastMs * (1 + 2 * random()));
+  }
+
+  onToldSlowBallot(): void {
+    this.#ballots?.onToldSlow();
   }
 
   reportLoss(to: NodeId): void {

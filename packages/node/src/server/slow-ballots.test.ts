@@ -13,14 +13,15 @@ const long = (ballot: number, type = "promise"): Message => ({ type, ballot, val
 
 function begin(triesFirst = 0) {
   const clock = new FakeClock();
-  const line = { receivingMs: 0, arrivals: [] as (() => void)[] };
+  const line = { receivingMs: 0, arrivals: [] as (() => void)[], toldAt: [] as number[] };
   const ballots = new SlowBallots<Ballots>({
     ballots: {
       timer: "election",
       triesFirst,
       isRepeated: ({ type }) => type === "promise",
       waitsFor: (message, earlier) => message.ballot === earlier.ballot,
-      helpsRival: ({ type }) => type === "agree",
+      longBytes: 1_000,
+      hasBystanders: true,
     },
     lines: {
       arrived: () => new Promise((resolve) => line.arrivals.push(resolve)),
@@ -29,6 +30,7 @@ function begin(triesFirst = 0) {
     heartbeatMs: 100,
     electionMs: 1_000,
     clock,
+    tellSlow: () => line.toldAt.push(clock.now()),
   });
   const isSent = (to: NodeId, message: Message) => {
     let sent = false;
@@ -93,21 +95,20 @@ test("while messages keep arriving slowly, it fires some times at first, and the
   expect(firedIn(100)).toEqual([0, 1, 62]);
 });
 
-test("no third member gets help while the timer waits, except just after a full wait", async () => {
-  const { line, isSent, arrive, holdsAfter } = begin(1);
-  const helps = (to = b) => isSent(to, { type: "agree", ballot: 1, value: "" });
-  isSent(a, long(1));
-  await arrive();
+test("the others are told twice in an election timeout, from the first try until there is progress", () => {
+  const { ballots, line, holdsAfter } = begin(1);
   line.receivingMs = 100;
-  expect([holdsAfter(1_000), helps(), holdsAfter(1_000), helps()]).toEqual([false, true, true, false]);
-  expect(helps(a)).toBe(true);
-  line.receivingMs = 0;
-  expect(helps()).toBe(true);
-  line.receivingMs = 100;
-  for (let second = 0; second < 60; second++) holdsAfter(1_000);
-  expect([holdsAfter(1_000), helps()]).toEqual([true, true]);
-  for (let second = 0; second < 9; second++) holdsAfter(1_000);
-  expect(helps()).toBe(false);
+  for (const ms of [100, 100, 499, 1, 500]) holdsAfter(ms);
+  ballots.onProgress();
+  holdsAfter(1_000);
+  expect(line.toldAt).toEqual([200, 700, 1_200]);
+});
+
+test("a member that is told has its tries, then waits for a moment, and tells nobody", () => {
+  const { ballots, line, holdsAfter } = begin(1);
+  ballots.onToldSlow();
+  expect([holdsAfter(1_000), holdsAfter(999), holdsAfter(1)]).toEqual([false, true, false]);
+  expect(line.toldAt).toEqual([]);
 });
 
 test("an earlier wait does not count against that", () => {

@@ -21,10 +21,9 @@ export type SlowBallotsOptions<S extends Signature> = {
   readonly heartbeatMs: number;
   readonly electionMs: number;
   readonly clock: Pick<Clock, "now">;
+  /** Leads to `onToldSlow` at the other members. */
+  readonly tellSlow: () => void;
 };
-
-/** Shorter messages take no time worth waiting for. */
-const LONG_BYTES = 64 * 1024;
 
 /**
  * The timer waits for so many election timeouts at most, since long messages that no ballot needs may follow one another for ever. Each
@@ -32,23 +31,19 @@ const LONG_BYTES = 64 * 1024;
  */
 const WAIT_MAX = 60;
 
-/** After such a wait, other members may begin ballots for so many election timeouts. Their waits end at about the same time. */
-const RIVALS_FREE = 10;
-
 export class SlowBallots<S extends Signature> {
   readonly #options: SlowBallotsOptions<S>;
   readonly #underWay = new Set<{ readonly to: NodeId; readonly message: S["message"]; readonly at: number }>();
   readonly #heardAt = new Map<NodeId, number>();
-  /** When a message that took a good part of an election timeout last arrived. */
-  #slowArrivalAt = -Infinity;
+  /** When a message that took a good part of an election timeout last arrived, or another member told of a slow one. */
+  #slowAt = -Infinity;
   /** The first and the last time that the timer was due in its present wait. */
   #wait: { readonly from: number; readonly last: number } | null = null;
   /** How often the timer has fired on a slow line since the last progress: before any wait, and at the end of one. */
   #tries = 0;
   #fullWaits = 0;
-  #rivalsFreeUntil = -Infinity;
-  /** The receiver of the last long message since the last progress. */
-  #lastReceiver: NodeId | null = null;
+  /** When this member last told the others. */
+  #toldAt = -Infinity;
 
   constructor(options: SlowBallotsOptions<S>) {
     this.#options = options;
@@ -57,16 +52,14 @@ export class SlowBallots<S extends Signature> {
   /** Calls `send`, unless the message is to be dropped. */
   pass(to: NodeId, message: S["message"], send: () => void): void {
     const { ballots, lines, clock, electionMs } = this.#options;
-    if (ballots.helpsRival?.(message) === true && this.#holdsRival(to, clock.now())) return;
-    if (!ballots.isRepeated(message) || sizeOf(message) < LONG_BYTES) return send();
+    if (!ballots.isRepeated(message) || sizeOf(message) < ballots.longBytes) return send();
     if ([...this.#underWay].some((sent) => sent.to === to && ballots.waitsFor(message, sent.message))) return;
     send();
     const sent = { to, message, at: clock.now() };
     this.#underWay.add(sent);
-    this.#lastReceiver = to;
     void lines.arrived(to).then(() => {
       this.#underWay.delete(sent);
-      if (clock.now() - sent.at >= electionMs / 2 && this.#isAlive(to)) this.#slowArrivalAt = clock.now();
+      if (clock.now() - sent.at >= electionMs / 2 && this.#isAlive(to)) this.#slowAt = clock.now();
     });
   }
 
@@ -75,16 +68,22 @@ export class SlowBallots<S extends Signature> {
     this.#heardAt.set(from, this.#options.clock.now());
   }
 
+  /** Another member is getting a slow message. */
+  onToldSlow(): void {
+    this.#slowAt = this.#options.clock.now();
+  }
+
   /** Called when something is chosen, or there is a new leader. */
   onProgress(): void {
-    [this.#tries, this.#fullWaits, this.#wait, this.#lastReceiver] = [0, 0, null, null];
+    [this.#tries, this.#fullWaits, this.#wait] = [0, 0, null];
   }
 
   /** Called when a timer is due. Returns whether it should begin again instead of firing. */
   holds(timer: S["timer"]): boolean {
     const { ballots, clock, electionMs } = this.#options;
-    if (timer !== ballots.timer) return false;
     const now = clock.now();
+    this.#tellBystanders(now);
+    if (timer !== ballots.timer) return false;
     const wait = this.#wait;
     this.#wait = null;
     if (!this.#isSlow(now)) return false;
@@ -96,23 +95,26 @@ export class SlowBallots<S extends Signature> {
     const from = wait !== null && now - wait.last < 3 * electionMs ? wait.from : now;
     if (now - from >= WAIT_MAX * 2 ** this.#fullWaits * electionMs) {
       this.#fullWaits += 1;
-      this.#rivalsFreeUntil = now + RIVALS_FREE * electionMs;
       return false;
     }
     this.#wait = { from, last: now };
     return true;
   }
 
-  /** Members that are at neither end of the long message don't know of it. Their timers fire, so its sender does not help them. */
-  #holdsRival(rival: NodeId, now: number): boolean {
-    const isThird = this.#lastReceiver !== null && rival !== this.#lastReceiver;
-    return isThird && this.#wait !== null && now >= this.#rivalsFreeUntil && this.#isSlow(now);
+  /** The others can't see that a long message is arriving here, and would begin the next ballot. They don't pass this on. */
+  #tellBystanders(now: number): void {
+    const { ballots, lines, heartbeatMs, electionMs, tellSlow } = this.#options;
+    // Without a try since the last progress there is no ballot to wait for.
+    if (!ballots.hasBystanders || this.#tries === 0 || now - this.#toldAt < electionMs / 2) return;
+    if (lines.receivingMs() < heartbeatMs) return;
+    this.#toldAt = now;
+    tellSlow();
   }
 
   #isSlow(now: number): boolean {
     const { lines, heartbeatMs, electionMs } = this.#options;
     // The message that was dropped for the last one needs a moment to be repeated, and to look slow itself.
-    if (now - this.#slowArrivalAt < 2 * electionMs || lines.receivingMs() >= heartbeatMs) return true;
+    if (now - this.#slowAt < 2 * electionMs || lines.receivingMs() >= heartbeatMs) return true;
     return [...this.#underWay].some(({ to, at }) => now - at >= heartbeatMs && this.#isAlive(to));
   }
 

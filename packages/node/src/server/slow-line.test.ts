@@ -89,6 +89,23 @@ for (const protocol of protocols.values()) {
       expect(new Set(onProgress.mock.contexts).size).toBe(3);
     });
 
+    test.runIf(runnable.ballots?.hasBystanders)(`with ${runnable.name}, others are told of a slow ballot`, async () => {
+      const trio = new Trio(runnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
+      const onToldSlow = vi.spyOn(SlowBallots.prototype, "onToldSlow");
+      onTestFinished(() => {
+        trio.stop();
+        onToldSlow.mockRestore();
+      });
+      const [leader, , third] = await trio.led();
+      trio.cutOff = third;
+      trio.lines.bytesPerSecond = VALUE.length / 20;
+      leader.propose({ ...put("key"), value: VALUE }).catch(() => undefined);
+      await trio.pass(3_000);
+      expect(onToldSlow).not.toHaveBeenCalled();
+      await trio.mute(leader, 6_000);
+      expect(new Set(onToldSlow.mock.contexts).size).toBe(1);
+    });
+
     test(`with ${runnable.name}, a long message that is reported as lost is sent again at once`, async () => {
       const trio = new Trio(runnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
       onTestFinished(() => trio.stop());

@@ -1,11 +1,14 @@
 /**
- * Members in simulated time, with the settings and timers of a node with default flags. Messages take time and keep their order, and disks
+ * Members in simulated time, with the settings and timers of a node with default flags. Messages take time, as with the transport, and disks
  * take none. Bounded models are too small for work that takes longer than a timer; this is not.
  */
 
 import { nodeId } from "@quorate/core";
 import type { Input, NodeId, Signature, State, Step, TotalOrderView } from "@quorate/core";
+import { SlowBallots } from "../../server/slow-ballots.ts";
+import { FakeLines } from "../../server/testing/lines.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
+import { chunksIn } from "../runnable.ts";
 import type { ProtocolSetup, ProtocolView, Runnable } from "../runnable.ts";
 
 export type TimedOptions = {
@@ -20,11 +23,12 @@ type Member<S extends Signature> = {
   readonly setup: ProtocolSetup;
   readonly config: S["config"];
   state: State<S>;
+  readonly ballots: SlowBallots<S> | null;
   /** For each timer, the function that stops it. */
   readonly timers: Map<S["timer"], () => void>;
 };
 
-/** How often `until` looks. */
+/** Time passes in steps of this length. Between them promises resolve, and `until` looks. */
 const LOOK_MS = 10;
 
 export class TimedMembers<S extends Signature> {
@@ -33,6 +37,7 @@ export class TimedMembers<S extends Signature> {
   readonly #runnable: Runnable<S>;
   readonly #options: TimedOptions;
   readonly #clock = new FakeClock();
+  readonly lines: FakeLines = new FakeLines(this.#clock);
   readonly #members = new Map<NodeId, Member<S>>();
   #random: number;
 
@@ -40,6 +45,7 @@ export class TimedMembers<S extends Signature> {
     this.#runnable = runnable;
     this.#options = options;
     this.#random = options.seed;
+    this.lines.delayMs = options.roundTripMs / 2;
     const voters = Array.from({ length: options.size }, (_, at) => nodeId(`m${at + 1}`));
     for (const id of voters) this.start(id, voters);
   }
@@ -57,7 +63,8 @@ export class TimedMembers<S extends Signature> {
     const config = this.#runnable.config(setup);
     const durable = protocol.initial(config);
     const step = protocol.start(config, durable);
-    const member: Member<S> = { setup, config, state: { ...step.state, durable }, timers: new Map() };
+    const ballots = this.#ballotsOf(setup);
+    const member: Member<S> = { setup, config, ballots, state: { ...step.state, durable }, timers: new Map() };
     this.#members.set(self, member);
     this.#take(member, step);
   }
@@ -77,25 +84,28 @@ export class TimedMembers<S extends Signature> {
     return this.#runnable.view(member.config, member.state);
   }
 
-  wait(ms: number): void {
-    this.#clock.advance(ms);
+  async wait(ms: number): Promise<void> {
+    for (let left = ms; left > 0; left -= LOOK_MS) {
+      this.#clock.advance(Math.min(left, LOOK_MS));
+      await Promise.resolve();
+    }
   }
 
   /** Lets time pass until something is so. @throws Error if that takes more than `msMax` */
-  until(what: string, msMax: number, isSo: () => boolean): void {
+  async until(what: string, msMax: number, isSo: () => boolean): Promise<void> {
     for (let ms = 0; !isSo(); ms += LOOK_MS) {
       if (ms >= msMax) throw new Error(`Not so after ${msMax} ms: ${what}. ${JSON.stringify(this.#options)}`);
-      this.wait(LOOK_MS);
+      await this.wait(LOOK_MS);
     }
   }
 
   /** Waits for a leader that has committed its whole log. */
-  leader(msMax: number): NodeId {
+  async leader(msMax: number): Promise<NodeId> {
     const leads = (id: NodeId): boolean => {
       const { leader, commitIndex, lastIndex } = this.view(id);
       return leader === id && commitIndex === lastIndex;
     };
-    this.until("there is a leader", msMax, () => this.running.some(leads));
+    await this.until("there is a leader", msMax, () => this.running.some(leads));
     return this.running.find(leads) as NodeId;
   }
 
@@ -104,30 +114,59 @@ export class TimedMembers<S extends Signature> {
     if (member !== undefined) this.#take(member, this.#runnable.protocol.step(member.config, member.state, input));
   }
 
+  #ballotsOf({ self, heartbeatMs, electionMs }: ProtocolSetup): SlowBallots<S> | null {
+    const { ballots } = this.#runnable;
+    if (ballots === undefined) return null;
+    const tellSlow = (): void => {
+      for (const to of this.running.filter((id) => id !== self && !this.isCut(self, id)))
+        this.#after(this.lines.delayMs, () => this.#members.get(to)?.ballots?.onToldSlow());
+    };
+    const lines = this.lines.of(self);
+    return new SlowBallots({ ballots, lines, heartbeatMs, electionMs, clock: this.#clock, tellSlow });
+  }
+
   #take(member: Member<S>, { state, effects }: Step<TotalOrderView<S>>): void {
     const { self } = member.setup;
     const { durable } = state;
-    if (durable !== member.state.durable) this.#later(0, self, { type: "persisted", durable });
+    if (durable !== member.state.durable) this.#after(0, () => this.#give(self, { type: "persisted", durable }));
     member.state = { durable, volatile: state.volatile };
     for (const effect of effects) {
       if (effect.type === "setTimer" || effect.type === "clearTimer") member.timers.get(effect.timer)?.();
       if (effect.type === "setTimer") this.#setTimer(member, effect.timer);
+      if (effect.type === "output" && effect.output.type === "deliver") member.ballots?.onProgress();
       if (effect.type !== "send" || this.isCut(self, effect.to)) continue;
-      const ms = effect.to === self ? 0 : this.#options.roundTripMs / 2;
-      this.#later(ms, effect.to, { type: "receive", from: self, message: effect.message });
+      const send = (): void => this.#send(self, effect.to, effect.message);
+      if (member.ballots === null) send();
+      else member.ballots.pass(effect.to, effect.message, send);
     }
   }
 
-  #setTimer({ setup, timers }: Member<S>, timer: S["timer"]): void {
-    const { minMs, maxMs } = this.#runnable.timers(setup)[timer];
-    this.#random = (this.#random * 48_271) % 2_147_483_647;
-    timers.set(
-      timer,
-      this.#later(minMs + (this.#random % (maxMs - minMs + 1)), setup.self, { type: "timeout", timer }),
-    );
+  #send(from: NodeId, to: NodeId, message: S["message"]): void {
+    const runnable = this.#runnable;
+    const arrive = (): void => {
+      this.#members.get(to)?.ballots?.onHeard(from);
+      this.#give(to, { type: "receive", from, message });
+    };
+    if (to === from) return void this.#after(0, arrive);
+    const isInOrder = runnable.isInOrder(message);
+    const onLoss = (): void => this.request(from, runnable.reportLoss(to));
+    if (isInOrder && this.lines.drops(from, to, chunksIn(runnable, message).length > 0, onLoss)) return;
+    this.lines.carry(from, to, message, isInOrder, arrive);
   }
 
-  #later(ms: number, id: NodeId, input: Input<TotalOrderView<S>>): () => void {
-    return this.#clock.alarm(this.#clock.now() + ms, () => this.#give(id, input));
+  #setTimer(member: Member<S>, timer: S["timer"]): void {
+    const { setup, timers, ballots } = member;
+    const { minMs, maxMs } = this.#runnable.timers(setup)[timer];
+    this.#random = (this.#random * 48_271) % 2_147_483_647;
+    const stop = this.#after(minMs + (this.#random % (maxMs - minMs + 1)), () => {
+      if (!this.#members.has(setup.self)) return;
+      if (ballots?.holds(timer) === true) this.#setTimer(member, timer);
+      else this.#give(setup.self, { type: "timeout", timer });
+    });
+    timers.set(timer, stop);
+  }
+
+  #after(ms: number, act: () => void): () => void {
+    return this.#clock.alarm(this.#clock.now() + ms, act);
   }
 }

@@ -7,6 +7,8 @@ import type { Clock } from "../../shell/clock.ts";
 import type { Lines } from "../slow-ballots.ts";
 
 const LONG_BYTES = 64 * 1024;
+/** Shorter messages take no time, unless they are in order. */
+const TINY_BYTES = 1024;
 
 /** The transport drops messages once an earlier one has taken this long, and reports that a moment after the line is free. */
 const BACKED_UP = { afterMs: 4_500, reportMs: 200 };
@@ -15,6 +17,7 @@ const BACKED_UP = { afterMs: 4_500, reportMs: 200 };
 type Carried = {
   readonly from: NodeId;
   readonly to: NodeId;
+  readonly isBulk: boolean;
   readonly at: number;
   readonly begin: number;
   readonly end: number;
@@ -25,6 +28,8 @@ export class FakeLines {
   bytesPerSecond: number = Infinity;
   /** If not null, only the lines from this member have that limit. */
   slowSender: NodeId | null = null;
+  /** The time that any message takes. */
+  delayMs = 0;
   /** A member that is far from the others, and the time that its messages take in each direction. */
   far: { readonly member: NodeId; readonly delayMs: number } | null = null;
   /** The size of all long messages so far. */
@@ -47,9 +52,11 @@ export class FakeLines {
     const isLong = bytes >= LONG_BYTES;
     if (isLong) this.longBytes += bytes;
     const isLimited = this.bytesPerSecond !== Infinity && (this.slowSender ?? from) === from;
-    if ((!isLong && !isInOrder) || !isLimited) return arrive();
-    const begin = this.#freeAt(from, to);
-    const carried = { from, to, at: this.#clock.now(), begin, end: begin + (1_000 * bytes) / this.bytesPerSecond };
+    if ((bytes < TINY_BYTES && !isInOrder) || !isLimited) return arrive();
+    const isBulk = isLong || isInOrder;
+    const begin = this.#freeAt(from, to, isBulk);
+    const end = begin + (1_000 * bytes) / this.bytesPerSecond;
+    const carried = { from, to, isBulk, at: this.#clock.now(), begin, end };
     this.#underWay.add(carried);
     this.#clock.alarm(carried.end, arrive);
     this.#clock.alarm(carried.end + peerLimits.pingMs, () => this.#underWay.delete(carried));
@@ -60,8 +67,8 @@ export class FakeLines {
     const [line, now] = [`${from} ${to}`, this.#clock.now()];
     const until = this.#backedUp.get(line);
     if (until !== undefined) return isBulk || now < until;
-    if (!this.#on(from, to).some(({ at, end }) => end > now && now - at >= BACKED_UP.afterMs)) return false;
-    const drainedAt = this.#freeAt(from, to) + 2 * this.#delayMs(from, to);
+    if (!this.#on(from, to, true).some(({ at, end }) => end > now && now - at >= BACKED_UP.afterMs)) return false;
+    const drainedAt = this.#freeAt(from, to, true) + 2 * this.#delayMs(from, to);
     this.#backedUp.set(line, drainedAt);
     this.#clock.alarm(drainedAt + BACKED_UP.reportMs, () => {
       this.#backedUp.delete(line);
@@ -76,21 +83,23 @@ export class FakeLines {
       [...this.#underWay].flatMap(({ to, begin, end }) =>
         to === self ? [Math.min(this.#clock.now(), end) - begin] : [],
       );
+    const pongAt = (to: NodeId): number =>
+      Math.max(this.#freeAt(self, to, true), this.#freeAt(self, to, false)) + 2 * this.#delayMs(self, to);
     return {
-      arrived: (to) => new Promise((resolve) => this.#clock.alarm(this.#freeAt(self, to), resolve)),
+      arrived: (to) => new Promise((resolve) => this.#clock.alarm(pongAt(to), resolve)),
       receivingMs: () => timesSoFar().reduce((most, ms) => Math.max(most, ms), 0),
     };
   }
 
-  #freeAt(from: NodeId, to: NodeId): number {
-    return Math.max(this.#on(from, to).at(-1)?.end ?? 0, this.#clock.now());
+  #freeAt(from: NodeId, to: NodeId, isBulk: boolean): number {
+    return Math.max(this.#on(from, to, isBulk).at(-1)?.end ?? 0, this.#clock.now());
   }
 
-  #on(from: NodeId, to: NodeId): readonly Carried[] {
-    return [...this.#underWay].filter((carried) => carried.from === from && carried.to === to);
+  #on(from: NodeId, to: NodeId, isBulk: boolean): readonly Carried[] {
+    return [...this.#underWay].filter((one) => one.from === from && one.to === to && one.isBulk === isBulk);
   }
 
   #delayMs(from: NodeId, to: NodeId): number {
-    return this.far?.member === from || this.far?.member === to ? this.far.delayMs : 0;
+    return this.far?.member === from || this.far?.member === to ? this.far.delayMs : this.delayMs;
   }
 }

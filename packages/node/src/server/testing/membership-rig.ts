@@ -71,6 +71,7 @@ export class Rig {
       hasNoLearners: false,
       shortenFirstWait: () => undefined,
       reportLoss: () => undefined,
+      onToldSlowBallot: () => undefined,
       changeMembership: (next, learners) => rig().note(`change to ${next.join(" ")} and ${learners.join(" ")}`),
       keepsAcknowledged: true,
       acknowledgedBy: () => null,

@@ -13,6 +13,7 @@ export const QUIET_LISTENER: ReplicationListener = {
   onApplyFailed: nothing,
   onMessageHeld: nothing,
   onDropped: nothing,
+  onSlowBallot: nothing,
   onFlush: nothing,
   onPause: nothing,
   onHung: nothing,

@@ -73,6 +73,7 @@ export class Trio<S extends Signature> {
           onApplied: () => count(-1),
           onMessageHeld: () => (this.held += 1),
           onDropped: (from) => this.#reached(self, from)?.reportLoss(self),
+          onSlowBallot: (voter) => this.#reached(self, voter)?.onToldSlowBallot(),
         },
       });
     });

@@ -1,0 +1,65 @@
+/** A bare majority has megabytes to exchange over lines of 1 Mbit/s. That must not take much longer than the lines need. */
+
+import type { NodeId, Signature } from "@quorate/core";
+import { describe, expect, test } from "vitest";
+import { protocols } from "./index.ts";
+import type { Runnable } from "./runnable.ts";
+import { TimedMembers } from "./testing/timed-members.ts";
+import type { TimedOptions } from "./testing/timed-members.ts";
+
+const SEEDS = [1, 2, 3];
+const BYTES_PER_SECOND = 125_000;
+const MB = 1_000_000;
+
+const values = (length: number, bytes: number) => Array.from({ length }, () => "v".repeat(bytes));
+const allowedMs = (bytes: number) => 20_000 + (4_000 * bytes) / BYTES_PER_SECOND;
+
+function testLines<S extends Signature>(runnable: Runnable<S>): void {
+  async function started(options: TimedOptions) {
+    const members = new TimedMembers(runnable, options);
+    await members.wait(10_000);
+    const leader = await members.leader(0);
+    const others = members.running.filter((id) => id !== leader) as [NodeId, NodeId, ...NodeId[]];
+    /** From now on all links work, and are slow. */
+    const narrow = () => {
+      members.lines.bytesPerSecond = BYTES_PER_SECOND;
+      members.isCut = () => false;
+      for (const from of members.running)
+        for (const to of members.running) if (to !== from) members.request(from, runnable.reportLoss(to));
+    };
+    return { members, leader, others, narrow };
+  }
+
+  describe.each(SEEDS)(`${runnable.name} with seed %i`, (seed) => {
+    test.runIf(runnable.failover === null).each([
+      { count: 6, bytes: MB, roundTripMs: 40, asksBeforeElection: false },
+      { count: 6, bytes: MB, roundTripMs: 200, asksBeforeElection: true },
+      { count: 4_000, bytes: 170, roundTripMs: 300, asksBeforeElection: true },
+    ])("three of five find a leader if only one has its last commands: %o", async ({ count, bytes, ...options }) => {
+      const { members, leader, others, narrow } = await started({ ...options, size: 5, seed });
+      members.isCut = (from, to) => from === leader && others.slice(2).includes(to);
+      members.request(leader, { type: "broadcast", commands: values(count, bytes) });
+      for (const id of [leader, others[0]]) members.kill(id);
+      narrow();
+      const next = await members.leader(allowedMs(count * (bytes + 60)));
+      expect(members.view(next).commitIndex).toBeGreaterThanOrEqual(count);
+    });
+
+    test("a member gets a snapshot of which each chunk takes eight election timeouts", async () => {
+      const { members, leader, others, narrow } = await started({ roundTripMs: 300, size: 3, seed });
+      const [behind, third] = others;
+      members.isCut = (...ends) => ends.includes(behind);
+      members.request(leader, { type: "broadcast", commands: values(10, 1) });
+      await members.wait(10_000);
+      const index = members.view(leader).commitIndex;
+      members.request(leader, { type: "compact", index, chunks: values(10, MB) });
+      members.kill(third);
+      narrow();
+      expect(members.view(behind).commitIndex).toBeLessThan(index);
+      await members.until("it has caught up", allowedMs(10 * MB), () => members.view(behind).commitIndex >= index);
+    });
+  });
+}
+
+for (const name of ["raft", "multi-paxos", "viewstamped-replication", "zab", "fixed-leader"])
+  protocols.get(name)?.(testLines);
