@@ -104,6 +104,14 @@ test("the others are told twice in an election timeout, from the first try until
   expect(line.toldAt).toEqual([200, 700, 1_200]);
 });
 
+test("the member that tells waits as long as the others, also if nothing arrives between two parts", () => {
+  const { line, holdsAfter } = begin(1);
+  line.receivingMs = 100;
+  expect([holdsAfter(0), holdsAfter(100)]).toEqual([false, true]);
+  line.receivingMs = 0;
+  expect([holdsAfter(1_999), holdsAfter(1)]).toEqual([true, false]);
+});
+
 test("a member that is told has its tries, then waits for a moment, and tells nobody", () => {
   const { ballots, line, holdsAfter } = begin(1);
   ballots.onToldSlow();

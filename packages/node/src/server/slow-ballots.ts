@@ -35,7 +35,7 @@ export class SlowBallots<S extends Signature> {
   readonly #options: SlowBallotsOptions<S>;
   readonly #underWay = new Set<{ readonly to: NodeId; readonly message: S["message"]; readonly at: number }>();
   readonly #heardAt = new Map<NodeId, number>();
-  /** When a message that took a good part of an election timeout last arrived, or another member told of a slow one. */
+  /** When a message that took a good part of an election timeout last arrived, or a member told of a slow one. */
   #slowAt = -Infinity;
   /** The first and the last time that the timer was due in its present wait. */
   #wait: { readonly from: number; readonly last: number } | null = null;
@@ -107,7 +107,8 @@ export class SlowBallots<S extends Signature> {
     // Without a try since the last progress there is no ballot to wait for.
     if (!ballots.hasBystanders || this.#tries === 0 || now - this.#toldAt < electionMs / 2) return;
     if (lines.receivingMs() < heartbeatMs) return;
-    this.#toldAt = now;
+    // This member waits as long as they do. A line that was backed up drops the next part at first.
+    [this.#toldAt, this.#slowAt] = [now, now];
     tellSlow();
   }
 
