@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { model, value } from "../model/model.ts";
 import { spec } from "../spec.ts";
 import { systemOf } from "../subject.ts";
@@ -149,4 +149,30 @@ test("a search that a constraint cuts says so", async () => {
     "No state is a deadlock within the constraint.",
     expect.stringMatching(/\. The search stayed within the constraint\.$/),
   ]);
+});
+
+test("findings stay if the time ends a larger search before it has found them again", async () => {
+  let [now, stepMs] = [0, 0];
+  const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += stepMs));
+  onTestFinished(() => clock.mockRestore());
+  const far = spec({
+    about: "A counter that gets large in the middle of the first search.",
+    build: () =>
+      model(
+        { n: value<number>(0) },
+        {
+          actions: (action) => ({ count: action(({ n }) => ({ n: n + 1 })) }),
+          sometimes: { isLarge: ({ n }) => n === 5_000 },
+        },
+      ),
+  });
+  const views: SearchView[] = [];
+  await search({ title: "far", spec: far, parameters: {} }, { statesMax: 1e6, millisecondsMax: 100 }, (view) => {
+    if (view.findings.length === 0) return;
+    views.push(view);
+    stepMs = 1_000;
+  });
+  expect(views.map(({ isRunning }) => isRunning)).toEqual([true, false]);
+  expect(views[1]?.distinct).toBe(10_000);
+  expect(views[1]?.findings.find(({ name }) => name === "isLarge")?.steps).toHaveLength(5_000);
 });

@@ -2,6 +2,7 @@
 
 import { findAllViolations } from "../all-violations.ts";
 import { loopOf } from "../diagram/from-trace.ts";
+import { keyOf } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import { REASON, unreachedText, violationText } from "../report/text.ts";
 import { open } from "../run.ts";
@@ -39,6 +40,7 @@ export async function search(
   const walk = new Walk(open(subject, undefined), subject.kind === "cluster");
   const end = performance.now() + limits.millisecondsMax;
   let view = NOT_SEARCHED;
+  let known: RunResult | null = null;
   for (let statesMax = Math.min(FIRST_STATES, limits.statesMax); ; statesMax *= GROWTH) {
     const isLast = statesMax >= limits.statesMax;
     const onProgress = ({ distinct, depth }: Progress): void => {
@@ -51,10 +53,22 @@ export async function search(
       return runSpec(title, given, parameters, own, { onProgress });
     });
     const isOver = isLast || result.limit !== "max-states";
-    view = viewOf(walk, result, !isOver);
+    known = known === null ? result : withEarlier(result, known);
+    view = viewOf(walk, known, !isOver);
     report(view);
     if (isOver) return;
   }
+}
+
+/** The time may end a search before it has come as far as the one before. */
+function withEarlier(result: RunResult, earlier: RunResult): RunResult {
+  const before = new Map(earlier.properties.map((property) => [keyOf(property), property]));
+  return {
+    ...result,
+    distinct: Math.max(result.distinct, earlier.distinct),
+    depth: Math.max(result.depth, earlier.depth),
+    properties: result.properties.map((own) => (own.verdict === "unknown" ? (before.get(keyOf(own)) ?? own) : own)),
+  };
 }
 
 function viewOf(walk: Walk, result: RunResult, isRunning: boolean): SearchView {

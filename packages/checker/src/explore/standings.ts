@@ -124,14 +124,14 @@ export function standingsOf(
   if (system.quiescent.length === 0) return [...claims, ...goals];
   enter(system, here);
   const quiescence = new Quiescence(system);
-  const isQuiescent = answerOf({ name: "quiescence", test: () => quiescence.isHere() }) === true;
+  const isQuiescent = goesOn !== null && answerOf({ name: "quiescence", test: () => quiescence.isHere() }) === true;
   const quiescent = system.quiescent.map((predicate): Standing => {
     if (isQuiescent) return standing("quiescent", predicate, HERE);
     return {
       kind: "quiescent",
       name: predicate.name,
       mark: "none",
-      text: "more can happen by itself here",
+      text: goesOn === null ? "not known here" : "more can happen by itself here",
       details: "",
     };
   });

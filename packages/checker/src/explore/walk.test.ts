@@ -137,6 +137,21 @@ describe("a model", () => {
     expect(standing(outside, "deadlock")).toEqual(["none", "not known here"]);
   });
 
+  test("judges no quiescent property beyond its constraint, as the search does not", () => {
+    const stuck: Parameters<typeof counting>[0] = {
+      actions: (action) => ({ leap: action(({ sum }) => (sum === 0 ? [{ sum: 10 }] : [])) }),
+      quiescent: { isZero: ({ sum }) => sum === 0 },
+    };
+    const marks = [5, 50].map((most) => {
+      const walk = walkThrough(counting({ ...stuck, constraint: ({ sum }) => sum < most }));
+      return standing(to(walk, to(walk).next[0]?.id ?? ""), "isZero");
+    });
+    expect(marks).toEqual([
+      ["none", "not known here"],
+      ["bad", "does not hold here"],
+    ]);
+  });
+
   test("shows the steps that are possible before a function throws", () => {
     const walk = walkThrough(
       counting({
