@@ -84,11 +84,6 @@ export class Channel {
     return this.#isBypassed;
   }
 
-  /** Whether nothing has needed this connection yet. */
-  get isIdle(): boolean {
-    return this.#state.type === "idle";
-  }
-
   /** Whether the other side has announced this feature on the latest connection, which may have ended. */
   hadFeature(feature: string): boolean {
     return this.#features.includes(feature);
@@ -356,7 +351,7 @@ export class Channel {
     if (state.type === "closed") return;
     this.#stopPings();
     this.#countBytes();
-    this.#log.onEnd(url, error);
+    this.#log.onEnd(url, error, this.#options.isPeerReached?.() ?? true);
     this.#errors.push(new PeerError(error.code, `${url}: ${error.message}`));
     this.#state = { type: "idle" };
     if (state.type === "open") {

@@ -22,6 +22,8 @@ export type Member = {
   readonly got: { readonly from: NodeId; readonly message: Plain }[];
   readonly changes: { readonly peer: NodeId; readonly isConnected: boolean }[];
   readonly lines: Line[];
+  /** Calls `act`, and resolves, when `prompt` to a peer opens next. `bulk` is not open then. */
+  readonly betweenConnections: (act?: () => void) => Promise<void>;
 };
 
 const opened: Peers[] = [];
@@ -52,12 +54,18 @@ export async function openMember(name: string, options: MemberOptions = {}): Pro
   const lines: Line[] = [];
   const keep = (level: Line["level"]) => (details: object, message: string) =>
     void lines.push({ level, details, message });
+  const waiting: (() => void)[] = [];
+  const betweenConnections = (act = (): void => undefined): Promise<void> =>
+    new Promise((resolve) => waiting.push(act, resolve));
   const peers = await openPeers({
     self: id,
     clusterId: "c1",
     onMessage: (from, message) => void got.push({ from, message }),
     onAsk: (from, question) => Promise.resolve({ from, question }),
-    onPeerChange: (peer, isConnected) => void changes.push({ peer, isConnected }),
+    onPeerChange: (peer, isConnected) => {
+      changes.push({ peer, isConnected });
+      if (isConnected) for (const act of waiting.splice(0)) act();
+    },
     log: { debug: keep("debug"), info: keep("info"), warn: keep("warn") },
     ...options,
     tls,
@@ -66,7 +74,7 @@ export async function openMember(name: string, options: MemberOptions = {}): Pro
   });
   opened.push(peers);
   const chosen = peers.addresses[0]?.port ?? 0;
-  return { id, peers, url: urlOf(chosen, tls), port: chosen, got, changes, lines };
+  return { id, peers, url: urlOf(chosen, tls), port: chosen, got, changes, lines, betweenConnections };
 }
 
 export function urlOf(port: number, tls: TlsIdentity | null = null): string {

@@ -1,6 +1,6 @@
 /**
  * The transport between members. Each member connects to every other, and sends over its own connections only: one for short
- * messages, so that heartbeats don't wait, and one for long ones. README.md describes the frames.
+ * messages, so that heartbeats don't wait, and one for entries and long ones. README.md describes the frames.
  */
 
 import type { NodeId, Plain } from "@quorate/core";
@@ -50,7 +50,10 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       introduction: options.introduction ?? null,
       isPeerReached: () => peers.get(peer)?.prompt.isOpen ?? false,
       onChange(isConnected) {
-        if (channel === "prompt") options.onPeerChange?.(peer, isConnected);
+        if (channel !== "prompt") return;
+        options.onPeerChange?.(peer, isConnected);
+        // Before it is needed: a burst of short entries fills a slow line faster than a connection is made.
+        if (isConnected) peers.get(peer)?.bulk.start();
       },
       onLoss() {
         options.onLoss?.(peer);
@@ -83,9 +86,10 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
         known?.[name].close(`${peer} has other addresses now`);
         return channelTo(peer, urls, name);
       };
-      const prompt = renewed("prompt");
-      peers.set(peer, { urls, prompt, bulk: renewed("bulk") });
+      const [prompt, bulk] = [renewed("prompt"), renewed("bulk")];
+      peers.set(peer, { urls, prompt, bulk });
       prompt.start();
+      if (prompt.isOpen) bulk.start();
     },
 
     removePeer,
@@ -98,11 +102,9 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
         log.warn({ peer: to, bytes: frame.length }, "a message is too long for a frame, and was dropped");
         return false;
       }
-      const isAfterLong = isInOrder && channels.bulk.isInUse;
-      return (isAfterLong ? channels.bulk : channelFor(channels, isBulk || frame.length >= limits.bulkMin)).send(
-        frame,
-        isBulk,
-      );
+      const isOnBulk = isInOrder && channels.bulk.isInUse;
+      const channel = isOnBulk ? channels.bulk : channelFor(channels, isBulk || frame.length >= limits.bulkMin);
+      return channel.send(frame, isBulk);
     },
 
     async arrived(to) {
@@ -118,12 +120,12 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       const { prompt, bulk } = channels;
       const has = (channel: Channel): boolean => channel.isOpen && channel.hadFeature(feature);
       // After a restart with an earlier version, the connection that still seems open may be that to the process before.
-      return has(prompt) && (bulk.isIdle || bulk.isBypassed || has(bulk));
+      return has(prompt) && (bulk.isBypassed || has(bulk));
     },
 
     hadFeature: (peer, feature) => peers.get(peer)?.prompt.hadFeature(feature) ?? false,
 
-    async ask(to, question, timeoutMs) {
+    async ask(to, question, timeoutMs, isBulk = false) {
       if (isClosed) throw new PeerError("stopped", "these peers were closed");
       if (typeof to !== "string") {
         // Nobody need be there, and the caller gets the reason.
@@ -135,7 +137,8 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       if (channels === undefined) throw new PeerError("unknownPeer", `no address of ${to} is known here`);
       const number = (questions += 1);
       const frame = questionFrame(number, question, limits.frameMax);
-      return await channelFor(channels, frame.length >= limits.bulkMin).ask(number, frame, timeoutMs);
+      const isLong = frame.length >= limits.bulkMin || (isBulk && channels.bulk.isOpen);
+      return await channelFor(channels, isLong).ask(number, frame, timeoutMs);
     },
 
     status() {

@@ -1,14 +1,16 @@
 /** The second connection, for long messages. */
 
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
-import { acquaint, closeAll, isConnected, openMember, SOON_MS, until } from "./fixture.ts";
+import type { Plain } from "@quorate/core";
+import { forwardTo } from "../server/forwarding.ts";
+import { acquaint, closeAll, openMember, SOON_MS, until } from "./fixture.ts";
 
 afterEach(closeAll);
 
 test("a large message uses another connection than small ones, and arrives complete", async () => {
   const [a, b] = [await openMember("a"), await openMember("b")];
   acquaint(a, b);
-  await until(() => isConnected(a, b));
+  await a.betweenConnections();
   const chunk = new Uint8Array(3_000_000).map((_, index) => index % 251);
   a.peers.send(b.id, { chunk });
   a.peers.send(b.id, "heartbeat");
@@ -23,7 +25,7 @@ test("both sides know of a long message's way, also of the one that makes the co
   const limits = { pingMs: 1_000_000 };
   const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
   acquaint(a, b);
-  await until(() => isConnected(a, b));
+  await a.betweenConnections();
   await a.peers.arrived(b.id);
   a.peers.send(b.id, new Uint8Array(30_000));
   await a.peers.arrived(b.id);
@@ -38,7 +40,7 @@ test("the first long messages are not dropped while their connection is being ma
   const limits = { pingMs: SOON_MS };
   const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
   acquaint(a, b);
-  await until(() => isConnected(a, b));
+  await a.betweenConnections();
   for (let at = 0; at < 20; at++) expect(a.peers.send(b.id, new Uint8Array(250_000), true)).toBe(true);
   await until(() => b.got.length === 20);
 });
@@ -47,11 +49,34 @@ test("short messages of a bulk transfer use that connection too", async () => {
   const limits = { pingMs: SOON_MS };
   const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
   acquaint(a, b);
-  await until(() => isConnected(a, b));
+  await a.betweenConnections();
   a.peers.send(b.id, "chunk", true, true);
   a.peers.send(b.id, "heartbeat");
   await until(() => b.got.length === 2);
   expect(b.got.map(({ message }) => message)).toEqual(["heartbeat", "chunk"]);
+});
+
+test("a heartbeat overtakes many short entries and forwarded commands, also before any long message", async () => {
+  const limits = { pingMs: SOON_MS };
+  const order: Plain[] = [];
+  const onMessage = (_: unknown, message: Plain) => void order.push(message);
+  const onAsk = (_: unknown, question: Plain) =>
+    Promise.resolve(order.push(question)).then(() => ({ type: "applied" }));
+  const [a, b] = [
+    await openMember("a", { limits }),
+    await openMember("b", { limits, features: ["any"], onMessage, onAsk }),
+  ];
+  acquaint(a, b);
+  await until(() => a.peers.hasFeature(b.id, "any"));
+  const value = "v".repeat(50_000);
+  const verdicts = Array.from({ length: 300 }, () => {
+    a.peers.send(b.id, value, true);
+    return forwardTo(a.peers, b.id, [value as never], SOON_MS);
+  });
+  a.peers.send(b.id, "heartbeat");
+  await Promise.all(verdicts);
+  await until(() => order.length === 601);
+  expect(order.indexOf("heartbeat")).toBeLessThan(300);
 });
 
 test("messages that take long to read are read in several turns", async () => {
@@ -86,8 +111,9 @@ test.each(["is there", "is still to be made"])(
     const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
     acquaint(a, b);
     const long = new Uint8Array(3_000_000);
+    await a.betweenConnections();
     a.peers.send(b.id, when === "is there" ? long : "short");
-    await until(() => b.got.length === 1);
+    if (when === "is there") await until(() => b.got.length === 1);
     for (const message of ["entry 1", long, "entry 2", long, "entry 3"]) a.peers.send(b.id, message, true);
     a.peers.send(b.id, "heartbeat");
     await until(() => b.got.length === 7);
@@ -109,7 +135,7 @@ test("short messages don't wait for long until that connection is made, since th
     await openMember("b", { limits: { pingMs: SOON_MS, orderWaitMs: SOON_MS } }),
   ];
   acquaint(a, b);
-  await until(() => isConnected(a, b));
+  await a.betweenConnections();
   a.peers.send(b.id, new Uint8Array(3_000_000), true);
   const later = vi.spyOn(performance, "now").mockReturnValue(performance.now() + SOON_MS);
   a.peers.send(b.id, "heartbeat", true);

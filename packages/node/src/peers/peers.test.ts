@@ -40,7 +40,7 @@ test("a member knows the features of the others while they are connected, and ea
   acquaint(a, b);
   a.peers.setPeer(nodeId("c"), [await openImpostor(() => undefined)]);
   await until(() => a.peers.status().every((peer) => peer.isConnected) && isConnected(b, a));
-  expect(a.peers.hasFeature(b.id, "pages")).toBe(true);
+  await until(() => a.peers.hasFeature(b.id, "pages"));
   expect(a.peers.hasFeature(b.id, "others")).toBe(false);
   expect(a.peers.hasFeature(nodeId("c"), "pages")).toBe(false);
   expect(b.peers.hasFeature(a.id, "pages")).toBe(false);
@@ -66,7 +66,7 @@ test("a peer has a feature only if both connections say so, since a restart may 
     socket.on("data", ({ length }) => (received += length));
   }, null);
   a.peers.setPeer(b, [url]);
-  await until(() => a.peers.hasFeature(b, "pages"));
+  await until(() => a.peers.hadFeature(b, "pages"));
   const long = new Uint8Array(1_000_000);
   a.peers.send(b, long);
   expect(a.peers.hasFeature(b, "pages")).toBe(false);

@@ -37,7 +37,7 @@ test("a peer that comes back is connected at once, without waiting for the next 
   a.peers.setPeer(b.id, [b.url]);
   const long = new Uint8Array(1_000_000);
   a.peers.send(b.id, long);
-  await until(() => warnings(a).length === 2);
+  await until(() => warnings(a).length === 1 && a.peers.status()[0]?.droppedMessages === 1);
   const again = await openMember("b", { port: b.port });
   again.peers.setPeer(a.id, [a.url]);
   await until(() => isConnected(a, again));

@@ -238,8 +238,7 @@ test("long messages use the open connection while an expired certificate prevent
   const a = await openMember("a", { ...options, onLoss: (peer) => void losses.push(peer) });
   const b = await openMember("b", options);
   acquaint(a, b);
-  await until(() => isConnected(a, b) && isConnected(b, a));
-  a.peers.setTls(old);
+  await a.betweenConnections(() => a.peers.setTls(old));
   const long = new Uint8Array(100_000);
   // The first one is lost with the attempt to connect, and the loss is reported.
   a.peers.send(b.id, long, true);
@@ -248,9 +247,7 @@ test("long messages use the open connection while an expired certificate prevent
   await until(() => b.got.length === 2);
   expect(b.got[1]?.message).toBe("after");
   expect(a.peers.hasFeature(b.id, "new")).toBe(true);
-  // In the other direction too, and for questions.
-  await expect(b.peers.ask(a.id, long, SOON_MS)).rejects.toMatchObject({ code: "unreachable" });
-  expect(await b.peers.ask(a.id, long, SOON_MS)).toMatchObject({ from: "b" });
+  expect(await a.peers.ask(b.id, long, SOON_MS)).toMatchObject({ from: "a" });
   // After a renewal, short messages overtake long ones again.
   a.peers.setTls(good);
   await until(() => a.lines.filter(({ message }) => message === "connected to a peer").length === 2);
@@ -269,8 +266,7 @@ test("long messages stay off the open connection until the second one has failed
   const a = await openMember("a", options);
   const b = await openMember("b", { ...options, onLoss: (peer) => void losses.push(peer) });
   acquaint(a, b);
-  await until(() => isConnected(a, b) && isConnected(b, a));
-  a.peers.setTls(old);
+  await b.betweenConnections(() => a.peers.setTls(old));
   const long = new Uint8Array(100_000);
   b.peers.send(a.id, long);
   for (const ms of [peerLimits.bypassAfterMs - 1, 0, 1]) {

@@ -147,8 +147,17 @@ export type Peers = {
   hasFeature(peer: NodeId, feature: string): boolean;
   /** Whether a peer has announced it when it was last connected. */
   hadFeature(peer: NodeId, feature: string): boolean;
-  /** @throws PeerError (by rejection), or CodecError if the question is not plain data */
-  ask(to: NodeId | { readonly urls: readonly string[] }, question: Plain, timeoutMs: number): Promise<Plain>;
+  /**
+   * `isBulk` is for questions of which so many may come that heartbeats must not wait behind them.
+   *
+   * @throws PeerError (by rejection), or CodecError if the question is not plain data
+   */
+  ask(
+    to: NodeId | { readonly urls: readonly string[] },
+    question: Plain,
+    timeoutMs: number,
+    isBulk?: boolean,
+  ): Promise<Plain>;
   status(): readonly PeerStatus[];
   /** Uses these renewed certificates for new connections. Only possible if it already uses TLS. */
   setTls(tls: TlsIdentity): void;

@@ -35,7 +35,7 @@ export async function forwardTo(
 ): Promise<ForwardVerdict | { readonly type: "unsent" }> {
   const question: Question = { type: "propose", commands };
   try {
-    return answers.verdict(await peers.ask(leader, question, timeoutMs));
+    return answers.verdict(await peers.ask(leader, question, timeoutMs, true));
   } catch (error) {
     if (error instanceof PeerError && UNSENT.has(error.code)) return { type: "unsent" };
     throw error;
