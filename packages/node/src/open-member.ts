@@ -15,6 +15,7 @@ import { chunksIn } from "./protocols/runnable.ts";
 import type { Recording } from "./recording/index.ts";
 import { heapFullMs } from "./server/heap.ts";
 import type { Identity } from "./server/identity.ts";
+import { LEASE_LOTS } from "./server/lease-lots.ts";
 import { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
 import { ReplicatedStore } from "./server/replication.ts";
@@ -30,7 +31,7 @@ const ENCODED_PAGES = "encodedPages";
 /** A member with this feature finishes a compaction that it finds unfinished in a snapshot. */
 const UNFINISHED_COMPACTIONS = "unfinishedCompactions";
 
-export const FEATURES: readonly string[] = [ENCODED_PAGES, UNFINISHED_COMPACTIONS];
+export const FEATURES: readonly string[] = [ENCODED_PAGES, UNFINISHED_COMPACTIONS, LEASE_LOTS];
 
 /** The share of a snapshot's commands that stay in the log, for members that lack a few. */
 const KEPT_SHARE = 0.05;

@@ -1,42 +1,28 @@
 /** Questions about leases, which only the lessor can answer: this member, or another that is asked. */
 
-import { nodeId } from "@quorate/core";
-import { peerLimits } from "../peers/index.ts";
-import type { Peers } from "../peers/index.ts";
-import type { Clock } from "../shell/clock.ts";
 import type { MemberId } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
 import type { LeaseLife } from "./backend.ts";
+import { LeaseLots } from "./lease-lots.ts";
+import type { LeaseLotsOptions } from "./lease-lots.ts";
 import type { Lessor } from "./lessor.ts";
-import { answers } from "./member-words.ts";
-import type { LeaseAnswer, Question } from "./member-words.ts";
-import { Turnstile } from "./turnstile.ts";
+import type { LeaseAnswer, LeaseQuestion } from "./member-words.ts";
 
-export type LeaseCallsOptions = {
+export type LeaseCallsOptions = LeaseLotsOptions & {
   readonly self: MemberId;
   readonly lessor: Lessor;
-  readonly leader: () => MemberId | null;
-  /** Returns a function that removes the listener. */
-  readonly onLeaderChange: (listener: () => void) => () => void;
   readonly linearize: () => Promise<void>;
-  readonly peers: Pick<Peers, "ask">;
-  readonly clock: Clock;
   readonly requestTimeoutMs: number;
   readonly retryMs: number;
   readonly onSetback: (what: string, error: unknown) => void;
 };
-
-export type LeaseQuestion = Extract<Question, { readonly type: "renewLease" | "leaseLife" }>;
-
-/** Half of a connection's open questions: the others are for forwarded commands. */
-const ASKS_MAX = peerLimits.asksMax / 2;
 
 /** Thousands of questions may fail together. One line in this time is enough for the log. */
 const SETBACK_MS = 1_000;
 
 export class LeaseCalls {
   readonly #options: LeaseCallsOptions;
-  readonly #asks = new Turnstile(ASKS_MAX);
+  readonly #lots: LeaseLots;
   /** Each ends the pause of a question that is to be repeated. */
   readonly #pauses = new Set<() => void>();
   #setbackAt = -Infinity;
@@ -44,6 +30,7 @@ export class LeaseCalls {
 
   constructor(options: LeaseCallsOptions) {
     this.#options = options;
+    this.#lots = new LeaseLots(options);
   }
 
   /**
@@ -60,9 +47,7 @@ export class LeaseCalls {
       if (clock.now() >= end) throw new MemberError(leader === null ? "noLeader" : "timeout");
       if (leader !== null) {
         try {
-          const answer = await (leader === self
-            ? this.answer(question)
-            : this.#asks.run(() => this.#askAt(leader, question, end)));
+          const answer = await (leader === self ? this.answer(question) : this.#lots.ask(leader, question, end));
           if (answer.type === "life") return answer.life;
         } catch (error) {
           if (error instanceof MemberError && error.fault === "stopped") throw error;
@@ -105,21 +90,6 @@ export class LeaseCalls {
     await (isRenewal ? lessor.holding(id, linearize) : linearize());
     if (!this.#leads() || !lessor.isLessor || (isRenewal && lessor.isEnding(id))) return { type: "notLeader" };
     return { type: "life", life: isRenewal ? lessor.renew(id) : lessor.life(id) };
-  }
-
-  /** Gives up when another member leads: one that hangs would not answer before the lease has ended. */
-  async #askAt(leader: MemberId, question: LeaseQuestion, end: number): Promise<LeaseAnswer> {
-    const { peers, clock, onLeaderChange } = this.#options;
-    if (this.#options.leader() !== leader || clock.now() >= end) return { type: "notLeader" };
-    let stop = (): void => undefined;
-    const replaced = new Promise<LeaseAnswer>((resolve) => {
-      stop = onLeaderChange(() => resolve({ type: "notLeader" }));
-    });
-    try {
-      return await Promise.race([peers.ask(nodeId(leader), question, end - clock.now()).then(answers.lease), replaced]);
-    } finally {
-      stop();
-    }
   }
 
   #onSetback(error: unknown): void {

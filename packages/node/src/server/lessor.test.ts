@@ -222,7 +222,7 @@ function callsOf(rig: Rig, linearize: () => Promise<void>, more: Partial<LeaseCa
     leader: () => "1",
     onLeaderChange: () => () => undefined,
     linearize,
-    peers: { ask: () => Promise.reject(new Error("This member leads.")) },
+    peers: { hadFeature: () => false, ask: () => Promise.reject(new Error("This member leads.")) },
     clock: rig.clock,
     requestTimeoutMs: 1_000,
     retryMs: 100,
@@ -271,7 +271,10 @@ test("a follower leaves room for other questions, and asks a new leader without 
       listeners.add(listener);
       return () => listeners.delete(listener);
     },
-    peers: { ask: (to) => (to === "3" ? Promise.resolve({ type: "life", life }) : new Promise(() => unanswered++)) },
+    peers: {
+      hadFeature: () => false,
+      ask: (to) => (to === "3" ? Promise.resolve({ type: "life", life }) : new Promise(() => unanswered++)),
+    },
   });
   const lives = Array.from({ length: 2_000 }, (_, at) => calls.ask({ type: "renewLease", id: `${at + 1}` }));
   await setImmediate();

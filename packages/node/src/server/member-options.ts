@@ -51,7 +51,7 @@ export type MemberOptions = {
   readonly clientUrls: () => readonly string[] | null;
   readonly token: string;
   readonly version: string;
-  readonly peers: Pick<Peers, "ask" | "setPeer" | "removePeer" | "status">;
+  readonly peers: Pick<Peers, "ask" | "hadFeature" | "setPeer" | "removePeer" | "status">;
   /** The addresses of the other members in `--initial-cluster`. */
   readonly namedUrls?: readonly (readonly string[])[];
   /** Called with the list of another member, which this one asks for while it has no leader or is not admitted. */

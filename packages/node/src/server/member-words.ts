@@ -16,11 +16,14 @@ export type MembershipChange =
   | { readonly type: "remove"; readonly id: MemberId }
   | { readonly type: "promote"; readonly id: MemberId };
 
+export type LeaseQuestion = { readonly type: "renewLease" | "leaseLife"; readonly id: LeaseId };
+
 export type Question =
   /** Put these commands into the order. Only members may ask this. */
   | { readonly type: "propose"; readonly commands: readonly Plain[] }
-  | { readonly type: "renewLease"; readonly id: LeaseId }
-  | { readonly type: "leaseLife"; readonly id: LeaseId }
+  | LeaseQuestion
+  /** Several of these, for a member with the feature `LEASE_LOTS`. */
+  | { readonly type: "leases"; readonly questions: readonly LeaseQuestion[] }
   | { readonly type: "mayChange"; readonly change: MembershipChange }
   /** Asks a leader for the last entry that the member has acknowledged to it. */
   | { readonly type: "acknowledged" }
@@ -41,10 +44,12 @@ const change: z.ZodType<MembershipChange> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("promote"), id }),
 ]);
 
+const leaseQuestion = z.strictObject({ type: z.enum(["renewLease", "leaseLife"]), id: z.string() });
+
 const question: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("propose"), commands: z.array(plain) }),
-  z.strictObject({ type: z.literal("renewLease"), id: z.string() }),
-  z.strictObject({ type: z.literal("leaseLife"), id: z.string() }),
+  leaseQuestion,
+  z.strictObject({ type: z.literal("leases"), questions: z.array(leaseQuestion) }),
   z.strictObject({ type: z.literal("mayChange"), change }),
   z.strictObject({ type: z.literal("acknowledged") }),
   z.strictObject({ type: z.literal("addresses"), peerUrls: z.array(z.string()) }),
@@ -74,6 +79,8 @@ const leaseAnswer: z.ZodType<LeaseAnswer> = z.discriminatedUnion("type", [
   }),
   z.strictObject({ type: z.literal("notLeader") }),
 ]);
+
+const leaseAnswers = z.array(leaseAnswer);
 
 export type ChangeAnswer =
   | { readonly type: "yes" }
@@ -106,6 +113,7 @@ const acknowledged: z.ZodType<Acknowledged | null> = z.strictObject({ term: z.nu
 type Answers = {
   readonly verdict: (value: Plain) => ForwardVerdict;
   readonly lease: (value: Plain) => LeaseAnswer;
+  readonly leases: (value: Plain) => readonly LeaseAnswer[];
   readonly change: (value: Plain) => ChangeAnswer;
   readonly cluster: (value: Plain) => ClusterAnswer;
   /** Null if the asked member does not lead, or does not know the other yet. */
@@ -120,6 +128,7 @@ type Answers = {
 export const answers: Answers = {
   verdict: (value) => verdict.parse(value),
   lease: (value) => leaseAnswer.parse(value),
+  leases: (value) => leaseAnswers.parse(value),
   change: (value) => changeAnswer.parse(value),
   cluster: (value) => clusterAnswer.parse(value),
   acknowledged: (value) => acknowledged.parse(value),

@@ -94,7 +94,13 @@ function follower(
     clientUrls: () => [],
     token: "token",
     version: "0.0.0",
-    peers: { ask, setPeer: () => undefined, removePeer: () => undefined, status: change.status ?? (() => []) },
+    peers: {
+      ask,
+      hadFeature: () => true,
+      setPeer: () => undefined,
+      removePeer: () => undefined,
+      status: change.status ?? (() => []),
+    },
     replicate: (hears, way) => {
       listener = hears;
       forward = way;
@@ -140,6 +146,12 @@ test("a slow ballot at one member is told to the replication of another", async 
   expect(ask).toHaveBeenCalledWith(leader, { type: "slowBallot" }, expect.any(Number));
   await follower(never, { onToldSlowBallot }).member.answer(leader, { type: "slowBallot" });
   expect(onToldSlowBallot).toHaveBeenCalledOnce();
+});
+
+test("each question of a lot about leases gets an answer", async () => {
+  const questions = ["renewLease", "leaseLife"].map((type) => ({ type, id: "7" }));
+  const told = await follower(never).member.answer(leader, { type: "leases", questions });
+  expect(told).toEqual([{ type: "notLeader" }, { type: "notLeader" }]);
 });
 
 test("a stopping member asks the others for their leader only if it has handed leadership over", async () => {

@@ -339,6 +339,8 @@ export class Member implements Backend {
       case "renewLease":
       case "leaseLife":
         return await this.#leases.answer(question);
+      case "leases":
+        return await Promise.all(question.questions.map((one) => this.#leases.answer(one)));
       case "mayChange":
         return await this.#changes.judge(question.change);
       case "addresses":

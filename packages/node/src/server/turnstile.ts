@@ -12,15 +12,6 @@ export class Turnstile {
     this.#free = runningMax;
   }
 
-  async run<T>(task: () => Promise<T>): Promise<T> {
-    if (!this.tryEnter()) await this.enter();
-    try {
-      return await task();
-    } finally {
-      this.leave();
-    }
-  }
-
   /** Takes a place if one is free. Then `leave` must be called. */
   tryEnter(): boolean {
     if (this.#free === 0) return false;
