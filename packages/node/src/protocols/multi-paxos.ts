@@ -145,6 +145,8 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),
+  dropsChunks: (timer, { volatile: { role } }) =>
+    timer === "silence" && role.type === "follower" && role.incoming !== null,
   withChunk(message, of) {
     const hasChunk = message.type === "install" || message.type === "chosenSnapshot";
     return hasChunk ? { ...message, data: of(message.data) } : message;

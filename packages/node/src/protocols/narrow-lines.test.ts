@@ -30,6 +30,20 @@ function testLines<S extends Signature>(runnable: Runnable<S>): void {
     return { members, leader, others, narrow };
   }
 
+  async function sendingSnapshot(seed: number, chunks: readonly string[]) {
+    const { members, leader, others, narrow } = await started({ roundTripMs: 300, size: 3, seed });
+    const [behind, third] = others;
+    members.isCut = (...ends) => ends.includes(behind);
+    members.request(leader, { type: "broadcast", commands: values(10, 1) });
+    await members.wait(10_000);
+    const index = members.view(leader).commitIndex;
+    for (const id of [leader, third]) members.request(id, { type: "compact", index, chunks });
+    narrow();
+    const hasCaughtUp = () => members.view(behind).commitIndex >= index;
+    expect(hasCaughtUp()).toBe(false);
+    return { members, behind, third, hasCaughtUp };
+  }
+
   describe.each(SEEDS)(`${runnable.name} with seed %i`, (seed) => {
     test.runIf(runnable.failover === null).each([
       { count: 6, bytes: MB, roundTripMs: 40, asksBeforeElection: false },
@@ -46,17 +60,18 @@ function testLines<S extends Signature>(runnable: Runnable<S>): void {
     });
 
     test("a member gets a snapshot of which each chunk takes eight election timeouts", async () => {
-      const { members, leader, others, narrow } = await started({ roundTripMs: 300, size: 3, seed });
-      const [behind, third] = others;
-      members.isCut = (...ends) => ends.includes(behind);
-      members.request(leader, { type: "broadcast", commands: values(10, 1) });
-      await members.wait(10_000);
-      const index = members.view(leader).commitIndex;
-      members.request(leader, { type: "compact", index, chunks: values(10, MB) });
+      const { members, third, hasCaughtUp } = await sendingSnapshot(seed, values(10, MB));
       members.kill(third);
-      narrow();
-      expect(members.view(behind).commitIndex).toBeLessThan(index);
-      await members.until("it has caught up", allowedMs(10 * MB), () => members.view(behind).commitIndex >= index);
+      await members.until("it has caught up", allowedMs(10 * MB), hasCaughtUp);
+    });
+
+    test("a member gets a snapshot although its lines stall for 3 s again and again", async () => {
+      const { members, behind, hasCaughtUp } = await sendingSnapshot(seed, values(200, MB / 10));
+      for (let ms = 0; ms < allowedMs(20 * MB) && !hasCaughtUp(); ms += 23_000) {
+        await members.wait(20_000);
+        await members.stall(behind, 3_000);
+      }
+      expect(hasCaughtUp()).toBe(true);
     });
   });
 }

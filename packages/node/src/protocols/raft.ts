@@ -93,6 +93,8 @@ export const raftRunnable: Runnable<Raft> = {
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),
+  dropsChunks: (timer, { volatile: { role } }) =>
+    timer === "election" && role.type === "follower" && role.incoming !== null,
   withChunk: (message, of) => (message.type === "installSnapshot" ? { ...message, data: of(message.data) } : message),
 
   restored(chunks, term) {

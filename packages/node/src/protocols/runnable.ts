@@ -83,6 +83,8 @@ export type Runnable<S extends Signature> = {
   readonly protocol: TotalOrderProtocol<S>;
   config(setup: ProtocolSetup): S["config"];
   timers(setup: ProtocolSetup): TimerLengths<S["timer"]>;
+  /** Whether this timer would now drop the received part of a snapshot: see `server/stalled-snapshot.ts`. */
+  readonly dropsChunks?: (timer: S["timer"], state: State<S>) => boolean;
   /**
    * The timer with which a member waits for a leader after its start, before it asks the others for an election. Missing if the
    * protocol does not wait.

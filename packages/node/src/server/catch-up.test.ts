@@ -17,9 +17,9 @@ for (const protocol of protocols.values()) {
         onTestFinished(() => trio.stop());
         const [leader, , lagging] = await trio.led();
         const write = (key: string, value = "v") => void leader.propose({ ...put(key), value }).catch(() => undefined);
-        const miss = async (prefix: string, bytes: number) => {
+        const miss = async (prefix: string, bytes: number, ms = 4_000) => {
           trio.cutOff = lagging;
-          await trio.pass(4_000);
+          await trio.pass(ms);
           const value = "v".repeat(valueBytes);
           for (let done = 0; done < bytes; done += valueBytes) {
             write(`${prefix}${done}`, value);
@@ -37,7 +37,7 @@ for (const protocol of protocols.values()) {
         const halfway = async () => {
           while (trio.bytes < MISSED_BYTES / 2) await trio.pass(50);
         };
-        const expectCurrent = async ({ seconds = 0, copies = 0 }) => {
+        const expectCurrent = async ({ seconds = 0, copies = 0, copiesMin = 0.9 }) => {
           for (let left = seconds; left > 0; left--) {
             write("steady");
             await trio.pass(1_000);
@@ -45,7 +45,7 @@ for (const protocol of protocols.values()) {
             expect(underWay).toBeLessThan(UNDER_WAY.chunkBytesInflightMax + valueBytes + 100_000);
           }
           expect(lagging.store.revision).toBe(leader.store.revision);
-          expect(trio.bytes / MISSED_BYTES).toSatisfy((times) => times > 0.9 && times < copies);
+          expect(trio.bytes / MISSED_BYTES).toSatisfy((times) => times > copiesMin && times < copies);
           expect(leader.view.term).toBe(term);
         };
         return { trio, leader, miss, halfway, expectCurrent };
@@ -83,10 +83,19 @@ for (const protocol of protocols.values()) {
         await expectCurrent({ seconds: 2, copies: 1.1 });
       });
 
+      test("after a break of some seconds, the transfer goes on where it was", async () => {
+        const { trio, miss, halfway, expectCurrent } = await returned({});
+        await halfway();
+        await miss("second", 1.2 * SHORT_LOG);
+        trio.bytes = 0;
+        // The second half, the new commands, and perhaps the chunks whose answers were lost.
+        await expectCurrent({ seconds: 4, copies: 0.95, copiesMin: 0 });
+      });
+
       test("after a long break, it does not get an outdated snapshot from the start", async () => {
         const { trio, miss, halfway, expectCurrent } = await returned({});
         await halfway();
-        await miss("second", 2.2 * SHORT_LOG);
+        await miss("second", 2.2 * SHORT_LOG, 32_000);
         trio.bytes = 0;
         await expectCurrent({ seconds: 4, copies: 1.9 });
       });

@@ -7,6 +7,7 @@ import type { ReadId } from "./linearizable-reads.ts";
 
 const TIMEOUT_MS = 1_000;
 const LOST_MS = 100;
+const SLOW_MS = 20;
 const RETRY_MS = 10;
 
 class Rig {
@@ -20,6 +21,7 @@ class Rig {
     timeoutMs: TIMEOUT_MS,
     pendingMax: 3,
     lostMs: LOST_MS,
+    slowMs: SLOW_MS,
     retryMs: RETRY_MS,
     wake: () => {
       this.wakes += 1;
@@ -192,4 +194,41 @@ test("when the member stops, all callers and later ones get an error", async () 
   // Promises resolve in the order in which they were settled.
   expect(await rig.news()).toEqual(["a: stopped", "b: stopped", "c: stopped"]);
   expect(rig.wokeLater).toBe(false);
+});
+
+test("a caller that comes during a slow read gets its own, and the earlier answer does not release it", async () => {
+  const rig = new Rig();
+  rig.pass("early");
+  expect(rig.barriers.gather()).toEqual(read(1));
+  rig.clock.advance(SLOW_MS - 1);
+  rig.pass("late");
+  expect(rig.barriers.gather()).toBeNull();
+  const { wakes } = rig;
+  rig.clock.advance(1);
+  expect([rig.wakes, rig.barriers.gather()]).toEqual([wakes + 1, read(2)]);
+  rig.barriers.onAnswer(read(1));
+  expect(await rig.news()).toEqual(["early"]);
+  rig.clock.advance(SLOW_MS);
+  expect([rig.barriers.gather(), rig.wokeLater, rig.barriers.gather()]).toEqual([null, true, read(3)]);
+});
+
+test("reads don't pile up at a leader that answers none", () => {
+  const clock = new FakeClock();
+  const waits = { timeoutMs: 10_000, lostMs: 1_000, slowMs: 1, retryMs: 1 };
+  const reads = new LinearizableReads({
+    ...waits,
+    origin: "self/1",
+    clock,
+    pendingMax: 99,
+    wake: () => undefined,
+    hasLeader: () => true,
+  });
+  const next = () => {
+    void reads.pass();
+    clock.advance(1);
+    return reads.gather() ?? [];
+  };
+  expect(Array.from({ length: 30 }, next).flat()).toHaveLength(16);
+  reads.onAnswer(read(1));
+  expect([next(), next()].flat()).toEqual([read(17)]);
 });

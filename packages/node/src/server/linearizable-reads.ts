@@ -1,6 +1,6 @@
 /**
  * Linearizable reads: a caller waits until this member has applied everything that any member had applied before, and then
- * reads the store. All callers that come during one read of the protocol share the next.
+ * reads the store. All callers that come during one read of the protocol share the next, which does not wait for a slow one.
  */
 
 import type { Plain } from "@quorate/core";
@@ -24,6 +24,8 @@ export type LinearizableReadsOptions = {
   readonly pendingMax: number;
   /** After this time without an answer, a read may be lost, and another is sent. */
   readonly lostMs: number;
+  /** After this time, callers that came later get a read of their own. With distant members that saves them a round trip. */
+  readonly slowMs: number;
   readonly retryMs: number;
   readonly wake: () => void;
   readonly hasLeader: () => boolean;
@@ -32,6 +34,9 @@ export type LinearizableReadsOptions = {
 /** The id of a read. All are different, as the protocol requires. */
 export type ReadId = { readonly origin: string; readonly number: number };
 
+/** With so many reads unanswered, the leader is not just distant. Further ones would only pile up there. */
+const UNANSWERED_MAX = 16;
+
 export class LinearizableReads {
   readonly #options: LinearizableReadsOptions;
   readonly #deadlines: Deadlines;
@@ -39,9 +44,10 @@ export class LinearizableReads {
   #callers: Caller[] = [];
   /** How many have come so far. */
   #arrived = 0;
-  /** The latest read, unless it was answered, refused, or counts as lost. */
+  /** The latest read, unless it was answered, refused, or has taken too long. */
   #asked: { readonly number: number; readonly since: number } | null = null;
   #number = 0;
+  #lastAnswered = 0;
   #notBefore = 0;
   #isStopped = false;
   #cancelAlarm: (() => void) | null = null;
@@ -73,14 +79,18 @@ export class LinearizableReads {
 
   /** The next read to request, or null. */
   gather(): ReadId | null {
-    const { clock, lostMs, hasLeader, origin } = this.#options;
+    const { clock, slowMs, hasLeader, origin } = this.#options;
     const now = clock.now();
-    if (this.#asked !== null && now - this.#asked.since >= lostMs) this.#asked = null;
+    if (this.#asked !== null) {
+      const dueAt = this.#asked.since + this.#waitMs();
+      if (now >= dueAt) this.#asked = null;
+      else if (this.#cancelAlarm === null) this.#wakeAt(dueAt);
+    }
     if (this.#asked !== null || now < this.#notBefore || this.#callers.length === 0 || !hasLeader()) return null;
     this.#number += 1;
     for (const caller of this.#callers) caller.read ??= this.#number;
     this.#asked = { number: this.#number, since: now };
-    this.#wakeAt(now + lostMs);
+    this.#wakeAt(now + slowMs);
     return { origin, number: this.#number };
   }
 
@@ -91,6 +101,7 @@ export class LinearizableReads {
   onAnswer(id: Plain): void {
     const answered = this.#numberOf(id);
     if (answered === null) return;
+    this.#lastAnswered = Math.max(this.#lastAnswered, answered);
     if (this.#asked !== null && this.#asked.number <= answered) this.#asked = null;
     const isWaiting = ({ read }: Caller): boolean => read === null || read > answered;
     const first = this.#callers.findIndex(isWaiting);
@@ -122,6 +133,13 @@ export class LinearizableReads {
     this.#cancelAlarm?.();
     for (const { reject } of this.#callers) reject(new MemberError("stopped"));
     this.#callers = [];
+  }
+
+  /** How long the next read waits for the answer to the latest one. */
+  #waitMs(): number {
+    const { slowMs, lostMs } = this.#options;
+    const hasNewCallers = this.#callers.at(-1)?.read === null;
+    return hasNewCallers && this.#number - this.#lastAnswered < UNANSWERED_MAX ? slowMs : lostMs;
   }
 
   #numberOf(id: Plain): number | null {

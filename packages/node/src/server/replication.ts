@@ -51,6 +51,7 @@ import type { Once } from "./session-machine.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
 import { RepeatedAnswers } from "./repeated-answers.ts";
 import { SlowBallots } from "./slow-ballots.ts";
+import { StalledSnapshot } from "./stalled-snapshot.ts";
 import { StateSaver } from "./state-saver.ts";
 import { withSlowApplyWarning } from "./slow-applies.ts";
 import { withApplyFailures } from "./apply-failures.ts";
@@ -81,6 +82,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
   readonly #ballots: SlowBallots<S> | null;
+  readonly #stalled: StalledSnapshot<S>;
   readonly #inbox: Inbox<S>;
   readonly #overload: Overload<S>;
   readonly #outbox: Outbox<S["message"]>;
@@ -122,8 +124,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       admits: (count) => !this.#isAccepting || this.#overload.admits(count),
       isUpkeep,
     });
-    const lostMs = setup.electionMs / 2;
-    this.#reads = new LinearizableReads({ ...common, lostMs, hasLeader: () => this.#knownLeader() !== null });
+    const waits = { slowMs: setup.heartbeatMs / 2, lostMs: setup.electionMs / 2 };
+    this.#reads = new LinearizableReads({ ...common, ...waits, hasLeader: () => this.#knownLeader() !== null });
     const onFailure = (error: unknown): void => {
       this.#fail(error);
     };
@@ -140,6 +142,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       ballots === undefined
         ? null
         : new SlowBallots({ ballots, lines: options.lines, heartbeatMs, electionMs, clock, tellSlow });
+    this.#stalled = new StalledSnapshot({ runnable, setup, clock });
     this.#saver = new StateSaver({
       storage,
       limits: options.compaction,
@@ -237,7 +240,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       },
       onFailure,
       timers: runnable.timers(setup),
-      holds: (timer) => this.#ballots?.holds(timer) ?? false,
+      holds: (timer) => this.#ballots?.holds(timer) === true || this.#stalled.holds(timer, stateOf(this.#shell.state)),
       hungAfterMs: setup.electionMs,
       pauseMs: setup.electionMs / 2,
       clock,
@@ -294,6 +297,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   receive(from: NodeId, message: Plain): boolean {
     this.#ballots?.onHeard(from);
+    this.#stalled.onHeard();
     return this.#inbox.receive(from, message);
   }
 

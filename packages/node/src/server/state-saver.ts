@@ -11,6 +11,7 @@ import type { Checkpoint, Storage } from "../storage/index.ts";
 import { Compaction } from "./compaction.ts";
 import type { CompactionLimits } from "./compaction.ts";
 import { LaggingFollowers } from "./lagging-followers.ts";
+import { BREAK_TIMES } from "./stalled-snapshot.ts";
 
 export type StateSaverOptions = {
   readonly storage: Pick<Storage<unknown>, "settle" | "save" | "storeChunks" | "changedBytes" | "room">;
@@ -37,13 +38,13 @@ const SETTLE_MS = 100;
 /** After this time, the log usually refers to the last saved state as well, and no longer to an earlier one. */
 const RELEASED_MS = 500;
 
-/** After a chunk of its snapshot was sent, the log is not cut early for so many election timeouts: the transfer would begin again. */
-const SENDING_TIMES = 30;
+/** The log is kept for a follower that has been silent for up to so many election timeouts; during a transfer, for `BREAK_TIMES`. */
+const SILENT_TIMES = 3;
 
 export class StateSaver {
   readonly #options: StateSaverOptions;
   readonly #compaction: Compaction;
-  readonly #lagging: LaggingFollowers;
+  readonly #lagging = new LaggingFollowers();
   /** The last commit index, and when it changed. */
   #committed = 0;
   #committedAt = 0;
@@ -65,7 +66,6 @@ export class StateSaver {
   constructor(options: StateSaverOptions) {
     this.#options = options;
     this.#compaction = new Compaction(options.limits);
-    this.#lagging = new LaggingFollowers(3 * options.electionMs);
   }
 
   onApplied(command: Plain, changes = 1): void {
@@ -131,10 +131,11 @@ export class StateSaver {
   cut(followers: readonly Follower[] | null): Checkpoint | null {
     const { clock, electionMs } = this.#options;
     const now = clock.now();
-    const needed = this.#lagging.neededAfter(followers, now);
+    // A cut would make the transfer of a snapshot begin again.
+    const isSending = now - this.#chunkSentAt < BREAK_TIMES * electionMs;
+    const needed = this.#lagging.neededAfter(followers, now, (isSending ? BREAK_TIMES : SILENT_TIMES) * electionMs);
     // Also those that are down count here: they may be back before the log has its full length.
     const shared = (followers ?? []).reduce((least, { match }) => Math.min(least, match), Infinity);
-    const isSending = now - this.#chunkSentAt < SENDING_TIMES * electionMs;
     return this.#compaction.next(needed, followers?.length === 0, isSending ? 0 : shared);
   }
 

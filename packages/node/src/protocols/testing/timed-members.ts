@@ -6,6 +6,7 @@
 import { nodeId } from "@quorate/core";
 import type { Input, NodeId, Signature, State, Step, TotalOrderView } from "@quorate/core";
 import { SlowBallots } from "../../server/slow-ballots.ts";
+import { StalledSnapshot } from "../../server/stalled-snapshot.ts";
 import { FakeLines } from "../../server/testing/lines.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
 import { chunksIn } from "../runnable.ts";
@@ -24,6 +25,7 @@ type Member<S extends Signature> = {
   readonly config: S["config"];
   state: State<S>;
   readonly ballots: SlowBallots<S> | null;
+  readonly snapshot: StalledSnapshot<S>;
   /** For each timer, the function that stops it. */
   readonly timers: Map<S["timer"], () => void>;
 };
@@ -40,6 +42,7 @@ export class TimedMembers<S extends Signature> {
   readonly lines: FakeLines = new FakeLines(this.#clock);
   readonly #members = new Map<NodeId, Member<S>>();
   #random: number;
+  #stalled: { readonly id: NodeId; readonly arrivals: (() => void)[] } | null = null;
 
   constructor(runnable: Runnable<S>, options: TimedOptions) {
     this.#runnable = runnable;
@@ -64,7 +67,15 @@ export class TimedMembers<S extends Signature> {
     const durable = protocol.initial(config);
     const step = protocol.start(config, durable);
     const ballots = this.#ballotsOf(setup);
-    const member: Member<S> = { setup, config, ballots, state: { ...step.state, durable }, timers: new Map() };
+    const snapshot = new StalledSnapshot({ runnable: this.#runnable, setup, clock: this.#clock });
+    const member: Member<S> = {
+      setup,
+      config,
+      ballots,
+      snapshot,
+      state: { ...step.state, durable },
+      timers: new Map(),
+    };
     this.#members.set(self, member);
     this.#take(member, step);
   }
@@ -89,6 +100,15 @@ export class TimedMembers<S extends Signature> {
       this.#clock.advance(Math.min(left, LOOK_MS));
       await Promise.resolve();
     }
+  }
+
+  /** For a while no message from or to this member arrives. None is lost. */
+  async stall(id: NodeId, ms: number): Promise<void> {
+    const arrivals: (() => void)[] = [];
+    this.#stalled = { id, arrivals };
+    await this.wait(ms);
+    this.#stalled = null;
+    for (const arrive of arrivals) arrive();
   }
 
   /** Lets time pass until something is so. @throws Error if that takes more than `msMax` */
@@ -144,7 +164,9 @@ export class TimedMembers<S extends Signature> {
   #send(from: NodeId, to: NodeId, message: S["message"]): void {
     const runnable = this.#runnable;
     const arrive = (): void => {
+      if (this.#stalled?.id === from || this.#stalled?.id === to) return void this.#stalled.arrivals.push(arrive);
       this.#members.get(to)?.ballots?.onHeard(from);
+      this.#members.get(to)?.snapshot.onHeard();
       this.#give(to, { type: "receive", from, message });
     };
     if (to === from) return void this.#after(0, arrive);
@@ -155,12 +177,12 @@ export class TimedMembers<S extends Signature> {
   }
 
   #setTimer(member: Member<S>, timer: S["timer"]): void {
-    const { setup, timers, ballots } = member;
+    const { setup, timers, ballots, snapshot } = member;
     const { minMs, maxMs } = this.#runnable.timers(setup)[timer];
     this.#random = (this.#random * 48_271) % 2_147_483_647;
     const stop = this.#after(minMs + (this.#random % (maxMs - minMs + 1)), () => {
       if (!this.#members.has(setup.self)) return;
-      if (ballots?.holds(timer) === true) this.#setTimer(member, timer);
+      if (ballots?.holds(timer) === true || snapshot.holds(timer, member.state)) this.#setTimer(member, timer);
       else this.#give(setup.self, { type: "timeout", timer });
     });
     timers.set(timer, stop);
