@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createSecureServer } from "node:http2";
+import { createSecureServer, createServer } from "node:http2";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -54,4 +54,20 @@ test("the certificate has to be for the address, and not for the name that is se
   });
   // The handshake itself works.
   expect(await nameSentTo("127.0.0.1", wishes, true)).toBe("address.invalid");
+});
+
+test("a member may send megabytes before the client has answered", async () => {
+  const server = createServer().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const opened = once(server, "session");
+  const files = { caFile: null, certFile: null, keyFile: null, skipVerification: false };
+  const endpoint = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const client = new MemberClient(endpoint, { endpoints: [], ...files, dialMs: 300_000, commandMs: 300_000 });
+  onTestFinished(() => {
+    client.close();
+    server.close();
+  });
+  const [[session]] = await Promise.all([opened, client.connect()]);
+  const windows = () => Math.min(session.remoteSettings.initialWindowSize, session.state.remoteWindowSize);
+  await expect.poll(windows, { timeout: 10_000 }).toBeGreaterThan(10_000_000);
 });

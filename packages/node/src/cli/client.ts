@@ -76,6 +76,9 @@ const FIRST_PIECE_MS = 10_000;
 /** The server's name in a TLS handshake with an IP address. gRPC's client would send the address, which Node 26 refuses to do. */
 const NO_NAME = "address.invalid";
 
+/** How much a member may send in one round trip. With the default of 64 KiB, a snapshot from far away would take hours. */
+const WINDOW_BYTES = 16 * 1024 * 1024;
+
 const NO_LEADER = "etcdserver: no leader";
 const LEARNER = "etcdserver: rpc not supported for learner";
 
@@ -104,6 +107,7 @@ export class MemberClient {
     this.#client = new Client(this.endpoint, channelCredentials(this.#credentials, connection, host), {
       "grpc.max_receive_message_length": -1,
       "grpc.enable_retries": 0,
+      "grpc-node.flow_control_window": WINDOW_BYTES,
       // As for etcdctl, `http_proxy` does not count for this machine.
       ...(isLoopback(host) ? { "grpc.enable_http_proxy": 0 } : {}),
       ...(this.#credentials !== null && isIP(host) !== 0 ? { "grpc.ssl_target_name_override": NO_NAME } : {}),
