@@ -132,6 +132,19 @@ test("an answer keeps to the windows of the stream and of the connection, and go
   await demandEcho(client, 3, large);
 });
 
+test("long answers share the connection frame by frame, and a short one does not wait for them", async () => {
+  const client = await greeted([[SETTING.initialWindowSize, 2 ** 20]]);
+  for (const stream of [1, 3]) client.write(headers(stream, FLOOD), data(stream, framed(Buffer.from("400000")), 0));
+  await expect.poll(() => lengthOf(client, 1)).toBe(65_535);
+  client.write(headers(5, ECHO), data(5, hello));
+  await client.wait(TYPE.headers, 5);
+  const before = client.frames.length;
+  client.write(numberFrame(TYPE.windowUpdate, 0, 60_000));
+  const sent = () =>
+    client.frames.slice(before).filter(({ type, payload }) => type === TYPE.data && payload.length > 5);
+  await expect.poll(() => sent().map(({ stream }) => stream)).toEqual([5, 1, 3, 1, 3]);
+});
+
 function lengthOf(client: RawClient, stream: number): number {
   const frames = client.frames.filter((frame) => frame.type === TYPE.data && frame.stream === stream);
   return frames.reduce((sum, { payload }) => sum + payload.length, 0);

@@ -25,6 +25,7 @@ import type { PacedWork } from "../../../sockets/paced-work.ts";
 import type { SlicedReading } from "../../../sockets/sliced-reading.ts";
 import { Stream } from "./stream.ts";
 import type { StreamHost } from "./stream.ts";
+import { WaitingStreams } from "./waiting-streams.ts";
 
 export type ConnectionOptions = {
   readonly maxConcurrentStreams: number;
@@ -62,7 +63,7 @@ export class Connection implements StreamHost {
   readonly #headers: HpackReader;
   readonly #pings = new PingLimit();
   readonly #streams = new InFlight<Stream>();
-  readonly #waiting = new Set<Stream>();
+  readonly #waiting: WaitingStreams = new WaitingStreams(() => !this.isFull && this.sendWindow > 0);
   /** The number of running calls, including those whose stream was reset. */
   #working = 0;
   /** The size of the requests that have begun with the current piece. */
@@ -82,7 +83,7 @@ export class Connection implements StreamHost {
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
-    this.#output = new Output(socket, () => this.#pumpWaiting());
+    this.#output = new Output(socket, () => this.#waiting.pump());
     this.#headers = new HpackReader(options.headerBytesMax);
     this.#receiveWindow = options.connectionWindowBytes;
     socket.setNoDelay(true);
@@ -175,17 +176,6 @@ export class Connection implements StreamHost {
     ] as const;
     this.#output.add(settingsFrame(settings));
     this.#output.add(numberFrame(TYPE.windowUpdate, 0, connectionWindowBytes - WINDOW_BYTES));
-  }
-
-  /** Lets waiting streams send in turn. Unfinished ones wait again behind the others. */
-  #pumpWaiting(): void {
-    if (this.#waiting.size === 0) return;
-    const waiting = [...this.#waiting];
-    for (const stream of waiting) {
-      if (this.isFull || this.sendWindow <= 0) return;
-      this.#waiting.delete(stream);
-      stream.pump();
-    }
   }
 
   #endIfIdle(): void {
@@ -389,7 +379,7 @@ export class Connection implements StreamHost {
     if (frame.stream !== 0) return this.#known(frame.stream)?.onWindow(bytes);
     this.sendWindow += bytes;
     if (this.sendWindow > WINDOW_BYTES_MAX) throw new ConnectionError(ERROR.flowControl, "a window is too large");
-    this.#pumpWaiting();
+    this.#waiting.pump();
   }
 }
 

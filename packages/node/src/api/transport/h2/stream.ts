@@ -145,11 +145,13 @@ export class Stream {
     this.#close();
   }
 
-  /** Sends as much waiting data as the windows and the [share of this turn](../sending-share.ts) allow. */
-  pump(): void {
+  /** Sends as much waiting data as the windows and the [share of this turn](../sending-share.ts) allow. After `bytesMax`, it waits for other streams. */
+  pump(bytesMax: number = Infinity): void {
     if (this.#isClosed) return;
+    const restBytes = this.#queuedBytes - bytesMax;
     while (!this.#queue.isEmpty) {
-      if (this.#host.isFull || this.#host.sendWindow <= 0) return this.#host.wait(this);
+      if (this.#queuedBytes <= restBytes || this.#host.isFull || this.#host.sendWindow <= 0)
+        return this.#host.wait(this);
       if (this.#sendWindow <= 0) return;
       if (this.#queuedBytes <= LONG_BYTES) this.#sendPiece();
       else if (hasShare(this)) onLongSent(this, this.#sendPiece());
