@@ -26,13 +26,11 @@ test("both sides know of a long message's way, also of the one that makes the co
   const [a, b] = [await openMember("a", { limits }), await openMember("b", { limits })];
   acquaint(a, b);
   await a.betweenConnections();
-  await a.peers.arrived(b.id);
-  a.peers.send(b.id, new Uint8Array(30_000));
-  await a.peers.arrived(b.id);
-  expect(b.got).toHaveLength(1);
-  a.peers.send(b.id, new Uint8Array(3_000_000));
-  await a.peers.arrived(b.id);
-  expect(b.got).toHaveLength(2);
+  for (const [at, bytes] of [3_000_000, 30_000].entries()) {
+    a.peers.send(b.id, new Uint8Array(bytes));
+    await a.peers.arrived(b.id);
+    expect(b.got).toHaveLength(at + 1);
+  }
   expect(b.peers.receivingMs()).toBeGreaterThan(0);
 });
 

@@ -83,13 +83,22 @@ export class LeaseCalls {
    * authority over leases that its successor lets expire. If a lease's expiry has been proposed, a renewal gets no answer before
    * it is applied; the caller retries.
    */
-  async answer({ type, id }: LeaseQuestion): Promise<LeaseAnswer> {
+  async answer(
+    { type, id }: LeaseQuestion,
+    linearize: () => Promise<void> = this.#options.linearize,
+  ): Promise<LeaseAnswer> {
     if (!this.#leads()) return { type: "notLeader" };
-    const { lessor, linearize } = this.#options;
+    const { lessor } = this.#options;
     const isRenewal = type === "renewLease";
     await (isRenewal ? lessor.holding(id, linearize) : linearize());
     if (!this.#leads() || !lessor.isLessor || (isRenewal && lessor.isEnding(id))) return { type: "notLeader" };
     return { type: "life", life: isRenewal ? lessor.renew(id) : lessor.life(id) };
+  }
+
+  /** A lot takes one place among the reads that may wait here. */
+  answerAll(questions: readonly LeaseQuestion[]): Promise<readonly LeaseAnswer[]> {
+    let read: Promise<void> | undefined;
+    return Promise.all(questions.map((one) => this.answer(one, () => (read ??= this.#options.linearize()))));
   }
 
   #onSetback(error: unknown): void {

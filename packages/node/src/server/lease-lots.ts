@@ -1,6 +1,6 @@
 /**
  * Asks another member about leases. A connection takes only so many open questions, and with a distant leader these are too few for
- * thousands of renewals. So all that have to wait for a place share one, as a lot.
+ * thousands of renewals. So those that come together, or wait for a place, share one, as a lot.
  */
 
 import { nodeId } from "@quorate/core";

@@ -260,6 +260,16 @@ test("a lease does not end while its renewal waits for a long command, and has i
   expect(rig.proposed()).toEqual([expiry("7", 1)]);
 });
 
+test("the questions of a lot share one read", async () => {
+  const rig = new Rig();
+  rig.elect(1);
+  rig.grant("7", 1);
+  let reads = 0;
+  const calls = callsOf(rig, () => Promise.resolve(void reads++));
+  const lives = await calls.answerAll(["8", "7"].map((id) => ({ type: "renewLease", id })));
+  expect([reads, lives]).toMatchObject([1, [{ life: null }, { life: { ttl: 1 } }]]);
+});
+
 test("a follower leaves room for other questions, and asks a new leader without waiting for one that hangs", async () => {
   const rig = new Rig();
   const listeners = new Set<() => void>();

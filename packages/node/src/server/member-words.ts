@@ -33,7 +33,7 @@ export type Question =
   | { readonly type: "dropped" }
   /** Tells a member that a ballot waits for a long message. Earlier versions don't know it. */
   | { readonly type: "slowBallot" }
-  /** Asks for the member's leader, or null. Earlier versions don't know it. */
+  /** Asks for the member's leader, or null. The one that asks counts as that while commands are on their way to it. Earlier versions don't know it. */
   | { readonly type: "leader" }
   /** Asks for the cluster's identity. A joining member asks this, since it only knows addresses. */
   | { readonly type: "cluster" };

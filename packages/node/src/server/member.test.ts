@@ -33,7 +33,8 @@ function follower(
   ask: () => Promise<Plain>,
   change: Partial<Pick<Replication, "propose" | "linearize" | "store" | "followers" | "hasFixedMembers">> &
     Partial<
-      Pick<Replication, "view" | "transferLeadership" | "onToldSlowBallot"> & Pick<MemberOptions["peers"], "status">
+      Pick<Replication, "view" | "transferLeadership" | "onToldSlowBallot" | "awaitsVerdictOf"> &
+        Pick<MemberOptions["peers"], "status">
     > &
     Partial<Pick<MemberOptions, "memoryFullMs" | "onFailure" | "clock">> &
     Partial<Pick<MemberOptions["events"], "onSetback">> = {},
@@ -46,7 +47,7 @@ function follower(
     propose: change.propose ?? (() => Promise.reject(new Error("Nothing is proposed here."))),
     linearize: change.linearize ?? (() => Promise.resolve()),
     takeForwarded: () => null,
-    awaitsVerdictOf: () => false,
+    awaitsVerdictOf: change.awaitsVerdictOf ?? (() => false),
     receive: () => true,
     transferLeadership: change.transferLeadership ?? (() => false),
     failover: () => false,
@@ -154,6 +155,13 @@ test("each question of a lot about leases gets an answer", async () => {
   expect(told).toEqual([{ type: "notLeader" }, { type: "notLeader" }]);
 });
 
+test("a former leader is told to stay while commands are on their way to it", async () => {
+  const [former, other] = [nodeId("00000000000000f1"), nodeId("00000000000000f2")];
+  const { member } = follower(never, { awaitsVerdictOf: (of) => of === former });
+  expect(await member.answer(former, { type: "leader" })).toBe(former);
+  expect(await member.answer(other, { type: "leader" })).toBe(leader);
+});
+
 test("a stopping member asks the others for their leader only if it has handed leadership over", async () => {
   const self = nodeId("00000000000000a1");
   const view = {
@@ -181,7 +189,7 @@ test("a stopping member asks the others for their leader only if it has handed l
   canHandOver = true;
   await member.retire();
   await member.retire();
-  expect(ask.mock.calls).toEqual([[leader, { type: "leader" }, 25]]);
+  expect(ask.mock.calls).toEqual([[leader, { type: "leader" }, 100]]);
 });
 
 test("a removed member asks the others for their leader only if it has led", async () => {

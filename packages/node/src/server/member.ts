@@ -340,7 +340,7 @@ export class Member implements Backend {
       case "leaseLife":
         return await this.#leases.answer(question);
       case "leases":
-        return await Promise.all(question.questions.map((one) => this.#leases.answer(one)));
+        return await this.#leases.answerAll(question.questions);
       case "mayChange":
         return await this.#changes.judge(question.change);
       case "addresses":
@@ -353,7 +353,7 @@ export class Member implements Backend {
         this.#replication.onToldSlowBallot();
         return null;
       case "leader":
-        return this.view.leader;
+        return this.#replication.awaitsVerdictOf(from) ? from : this.view.leader;
       case "acknowledged":
         return this.#replication.acknowledgedBy(from);
     }
@@ -363,12 +363,12 @@ export class Member implements Backend {
   async retire(): Promise<void> {
     const wasLeader = this.#isLeader();
     await this.#membership.retire();
-    if (wasLeader && !this.#isLeader()) await this.#untilOthersKnow(this.#options.electionMs / 4);
+    if (wasLeader && !this.#isLeader()) await this.#untilOthersKnow();
   }
 
   /** Call it before a removed member stops. A quorum can remove a leader before a distant member has heard of its successor. */
   async afterRemoval(): Promise<void> {
-    if (this.#hasLed) await this.#untilOthersKnow(this.#options.electionMs);
+    if (this.#hasLed) await this.#untilOthersKnow();
   }
 
   cutBeforeStop(): Promise<void> {
@@ -445,9 +445,9 @@ export class Member implements Backend {
     };
   }
 
-  #untilOthersKnow(timeoutMs: number): Promise<void> {
+  #untilOthersKnow(): Promise<void> {
     const { peers, clock } = this.#options;
-    return untilOthersKnow({ self: this.#self, peers, clock, timeoutMs });
+    return untilOthersKnow({ self: this.#self, peers, clock, timeoutMs: this.#options.electionMs });
   }
 
   #isLeader(): boolean {
