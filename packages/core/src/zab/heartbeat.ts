@@ -45,7 +45,7 @@ function discoverOn(config: Config, state: ZabState, role: Discovering): ZabStep
  */
 function leadOn(config: Config, state: ZabState, leader: Leader): ZabStep {
   const { silentHeartbeats } = config;
-  const progress = leader.progress.map((of) => afterHeartbeat(config, of, state.durable.snapshot));
+  const progress = leader.progress.map((of) => afterHeartbeat(config, of));
   const answering = progress.filter(({ silent }) => silent < silentHeartbeats).map(({ node }) => node);
   if (!isQuorum(configurationOf(config, state), [config.self, ...answering])) return look(config, state);
   const lateFrom = config.repeatsEpoch === true ? LATE_HEARTBEATS : Infinity;

@@ -83,10 +83,10 @@ for (const protocol of protocols.values()) {
         await expectCurrent({ seconds: 2, copies: 1.1 });
       });
 
-      test("after a break of some seconds, the transfer goes on where it was", async () => {
+      test.for([4_000, 25_000])("after a break of %i ms, the transfer goes on where it was", async (ms) => {
         const { trio, miss, halfway, expectCurrent } = await returned({});
         await halfway();
-        await miss("second", 1.2 * SHORT_LOG);
+        await miss("second", 1.2 * SHORT_LOG, ms);
         trio.bytes = 0;
         // The second half, the new commands, and perhaps the chunks whose answers were lost.
         await expectCurrent({ seconds: 4, copies: 0.95, copiesMin: 0 });
