@@ -82,16 +82,17 @@ test("a peer that connects again and again, and can't be reached, is not tried e
 test("a member is told that messages may have been lost once others can arrive again", async () => {
   const losses: string[] = [];
   const a = await openMember("a", { onLoss: (peer) => void losses.push(peer) });
-  const b = await openMember("b");
+  const b = await openMember("b", { features: ["any"] });
   acquaint(a, b);
-  await until(() => isConnected(a, b));
+  // Both connections are open then, and each will report its own loss.
+  await until(() => a.peers.hasFeature(b.id, "any"));
   await b.peers.close();
   await until(() => !isConnected(a, b));
   expect(losses).toEqual([]);
   const again = await openMember("b", { port: b.port });
   again.peers.setPeer(a.id, [a.url]);
-  await until(() => losses.length > 0);
-  expect(losses).toEqual([b.id]);
+  await until(() => losses.length >= 2);
+  expect(losses).toEqual([b.id, b.id]);
 });
 
 test("a peer is reached at its last address, although more of them fail at once than calls fit on the stack", async () => {
