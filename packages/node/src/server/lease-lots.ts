@@ -42,7 +42,7 @@ export class LeaseLots {
     this.#options = options;
   }
 
-  /** @throws PeerError, or ZodError (by rejection) if there is no valid answer until `end` */
+  /** @throws PeerError, or ZodError (by rejection) unless a valid answer comes before `end` */
   async ask(leader: MemberId, question: LeaseQuestion, end: number): Promise<LeaseAnswer> {
     const waiting = this.#waiting;
     if (waiting === null || !this.#hasRoom(waiting.lot, leader)) {

@@ -112,7 +112,7 @@ test("the member that tells waits as long as the others, also if nothing arrives
   expect([holdsAfter(1_999), holdsAfter(1)]).toEqual([true, false]);
 });
 
-test("a member that is told has its tries, then waits for a moment, and tells nobody", () => {
+test("a member that is told has its tries, then waits for a moment, and does not pass it on", () => {
   const { ballots, line, holdsAfter } = begin(1);
   ballots.onToldSlow();
   expect([holdsAfter(1_000), holdsAfter(999), holdsAfter(1)]).toEqual([false, true, false]);

@@ -104,7 +104,7 @@ export class SlowBallots<S extends Signature> {
   /** The others can't see that a long message is arriving here, and would begin the next ballot. They don't pass this on. */
   #tellBystanders(now: number): void {
     const { ballots, lines, heartbeatMs, electionMs, tellSlow } = this.#options;
-    // Without a try since the last progress there is no ballot to wait for.
+    // A slow message only holds up a ballot if the timer has fired since the last progress.
     if (!ballots.hasBystanders || this.#tries === 0 || now - this.#toldAt < electionMs / 2) return;
     if (lines.receivingMs() < heartbeatMs) return;
     // This member waits as long as they do. A line that was backed up drops the next part at first.

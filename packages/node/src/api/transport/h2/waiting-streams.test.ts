@@ -1,0 +1,11 @@
+import { expect, test } from "vitest";
+import { WaitingStreams } from "./waiting-streams.ts";
+
+test("a long answer gets its turn although short ones could take all the room", () => {
+  const sent: number[] = [];
+  let room = 0;
+  const waiting = new WaitingStreams(() => sent.length < room);
+  for (const queuedBytes of [1_000_000, 1, 2]) waiting.add({ queuedBytes, pump: () => void sent.push(queuedBytes) });
+  for (room = 1; room <= 3; room++) waiting.pump();
+  expect(sent).toEqual([1, 1_000_000, 2]);
+});
