@@ -42,6 +42,7 @@ import type { AddressedMachine } from "./command-origin.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { CommittedMembers } from "./committed-members.ts";
+import { HeldTimers } from "./held-timers.ts";
 import { Inbox } from "./inbox.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
@@ -50,8 +51,6 @@ import { once } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
 import { RepeatedAnswers } from "./repeated-answers.ts";
-import { SlowBallots } from "./slow-ballots.ts";
-import { StalledSnapshot } from "./stalled-snapshot.ts";
 import { StateSaver } from "./state-saver.ts";
 import { withSlowApplyWarning } from "./slow-applies.ts";
 import { withApplyFailures } from "./apply-failures.ts";
@@ -81,8 +80,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #applier: Applier<AddressedStore>;
   readonly #saver: StateSaver;
   readonly #repeated: RepeatedAnswers<S["message"]>;
-  readonly #ballots: SlowBallots<S> | null;
-  readonly #stalled: StalledSnapshot<S>;
+  readonly #held: HeldTimers<S>;
   readonly #inbox: Inbox<S>;
   readonly #overload: Overload<S>;
   readonly #outbox: Outbox<S["message"]>;
@@ -133,16 +131,11 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       runnable.repeats?.(message, earlier) ?? false;
     // So every other heartbeat is answered at least.
     this.#repeated = new RepeatedAnswers(repeats, setup.heartbeatMs / 2, clock);
-    const { electionMs, heartbeatMs } = setup;
-    const { ballots } = runnable;
+    const { electionMs } = setup;
     const tellSlow = (): void => {
       for (const voter of this.#view.voters) if (voter !== setup.self) listener.onSlowBallot(voter);
     };
-    this.#ballots =
-      ballots === undefined
-        ? null
-        : new SlowBallots({ ballots, lines: options.lines, heartbeatMs, electionMs, clock, tellSlow });
-    this.#stalled = new StalledSnapshot({ runnable, setup, clock });
+    this.#held = new HeldTimers({ runnable, setup, clock, lines: options.lines, tellSlow });
     this.#saver = new StateSaver({
       storage,
       limits: options.compaction,
@@ -240,7 +233,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       },
       onFailure,
       timers: runnable.timers(setup),
-      holds: (timer) => this.#ballots?.holds(timer) === true || this.#stalled.holds(timer, stateOf(this.#shell.state)),
+      holds: (timer) => this.#held.holds(timer, stateOf(this.#shell.state)),
       hungAfterMs: setup.electionMs,
       pauseMs: setup.electionMs / 2,
       clock,
@@ -296,8 +289,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   receive(from: NodeId, message: Plain): boolean {
-    this.#ballots?.onHeard(from);
-    this.#stalled.onHeard();
+    this.#held.onHeard(from);
     return this.#inbox.receive(from, message);
   }
 
@@ -316,8 +308,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#saver.onChunkSent();
       return sentChunk(chunk, readsEncodedPages(to));
     });
-    if (this.#ballots === null) send(to, sent);
-    else this.#ballots.pass(to, sent, () => send(to, sent));
+    this.#held.pass(to, sent, () => send(to, sent));
   }
 
   transferLeadership(to: NodeId): boolean {
@@ -349,7 +340,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   onToldSlowBallot(): void {
-    this.#ballots?.onToldSlow();
+    this.#held.ballots?.onToldSlow();
   }
 
   reportLoss(to: NodeId): void {
@@ -587,7 +578,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#inbox.onLeaderChange();
       if (this.#view.leader !== null) this.#onLed(this.#view);
     }
-    if (before.commitIndex !== this.#view.commitIndex) this.#ballots?.onProgress();
+    if (before.commitIndex !== this.#view.commitIndex) this.#held.ballots?.onProgress();
     this.#inbox.release();
     this.#saver.onTurn(this.#view.commitIndex);
     if (this.#applier.isBehind) this.#applier.run();
@@ -601,7 +592,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#lastLed = { leader, term };
     if (!isNew) return;
     this.#proposals.onNewLeader();
-    this.#ballots?.onProgress();
+    this.#held.ballots?.onProgress();
   }
 
   /** Called after each slice of applied outputs. */

@@ -5,8 +5,7 @@
 
 import { nodeId } from "@quorate/core";
 import type { Input, NodeId, Signature, State, Step, TotalOrderView } from "@quorate/core";
-import { SlowBallots } from "../../server/slow-ballots.ts";
-import { StalledSnapshot } from "../../server/stalled-snapshot.ts";
+import { HeldTimers } from "../../server/held-timers.ts";
 import { FakeLines } from "../../server/testing/lines.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
 import { chunksIn } from "../runnable.ts";
@@ -24,8 +23,7 @@ type Member<S extends Signature> = {
   readonly setup: ProtocolSetup;
   readonly config: S["config"];
   state: State<S>;
-  readonly ballots: SlowBallots<S> | null;
-  readonly snapshot: StalledSnapshot<S>;
+  readonly held: HeldTimers<S>;
   /** For each timer, the function that stops it. */
   readonly timers: Map<S["timer"], () => void>;
 };
@@ -66,16 +64,8 @@ export class TimedMembers<S extends Signature> {
     const config = this.#runnable.config(setup);
     const durable = protocol.initial(config);
     const step = protocol.start(config, durable);
-    const ballots = this.#ballotsOf(setup);
-    const snapshot = new StalledSnapshot({ runnable: this.#runnable, setup, clock: this.#clock });
-    const member: Member<S> = {
-      setup,
-      config,
-      ballots,
-      snapshot,
-      state: { ...step.state, durable },
-      timers: new Map(),
-    };
+    const held = this.#heldTimersOf(setup);
+    const member: Member<S> = { setup, config, held, state: { ...step.state, durable }, timers: new Map() };
     this.#members.set(self, member);
     this.#take(member, step);
   }
@@ -134,15 +124,14 @@ export class TimedMembers<S extends Signature> {
     if (member !== undefined) this.#take(member, this.#runnable.protocol.step(member.config, member.state, input));
   }
 
-  #ballotsOf({ self, heartbeatMs, electionMs }: ProtocolSetup): SlowBallots<S> | null {
-    const { ballots } = this.#runnable;
-    if (ballots === undefined) return null;
+  #heldTimersOf(setup: ProtocolSetup): HeldTimers<S> {
+    const { self } = setup;
     const tellSlow = (): void => {
       for (const to of this.running.filter((id) => id !== self && !this.isCut(self, id)))
-        this.#after(this.lines.delayMs, () => this.#members.get(to)?.ballots?.onToldSlow());
+        this.#after(this.lines.delayMs, () => this.#members.get(to)?.held.ballots?.onToldSlow());
     };
     const lines = this.lines.of(self);
-    return new SlowBallots({ ballots, lines, heartbeatMs, electionMs, clock: this.#clock, tellSlow });
+    return new HeldTimers({ runnable: this.#runnable, setup, lines, clock: this.#clock, tellSlow });
   }
 
   #take(member: Member<S>, { state, effects }: Step<TotalOrderView<S>>): void {
@@ -153,11 +142,9 @@ export class TimedMembers<S extends Signature> {
     for (const effect of effects) {
       if (effect.type === "setTimer" || effect.type === "clearTimer") member.timers.get(effect.timer)?.();
       if (effect.type === "setTimer") this.#setTimer(member, effect.timer);
-      if (effect.type === "output" && effect.output.type === "deliver") member.ballots?.onProgress();
+      if (effect.type === "output" && effect.output.type === "deliver") member.held.ballots?.onProgress();
       if (effect.type !== "send" || this.isCut(self, effect.to)) continue;
-      const send = (): void => this.#send(self, effect.to, effect.message);
-      if (member.ballots === null) send();
-      else member.ballots.pass(effect.to, effect.message, send);
+      member.held.pass(effect.to, effect.message, () => this.#send(self, effect.to, effect.message));
     }
   }
 
@@ -165,8 +152,7 @@ export class TimedMembers<S extends Signature> {
     const runnable = this.#runnable;
     const arrive = (): void => {
       if (this.#stalled?.id === from || this.#stalled?.id === to) return void this.#stalled.arrivals.push(arrive);
-      this.#members.get(to)?.ballots?.onHeard(from);
-      this.#members.get(to)?.snapshot.onHeard();
+      this.#members.get(to)?.held.onHeard(from);
       this.#give(to, { type: "receive", from, message });
     };
     if (to === from) return void this.#after(0, arrive);
@@ -177,12 +163,12 @@ export class TimedMembers<S extends Signature> {
   }
 
   #setTimer(member: Member<S>, timer: S["timer"]): void {
-    const { setup, timers, ballots, snapshot } = member;
+    const { setup, timers, held } = member;
     const { minMs, maxMs } = this.#runnable.timers(setup)[timer];
     this.#random = (this.#random * 48_271) % 2_147_483_647;
     const stop = this.#after(minMs + (this.#random % (maxMs - minMs + 1)), () => {
       if (!this.#members.has(setup.self)) return;
-      if (ballots?.holds(timer) === true || snapshot.holds(timer, member.state)) this.#setTimer(member, timer);
+      if (held.holds(timer, member.state)) this.#setTimer(member, timer);
       else this.#give(setup.self, { type: "timeout", timer });
     });
     timers.set(timer, stop);
