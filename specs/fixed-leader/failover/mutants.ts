@@ -4,6 +4,7 @@ import { guardMutants } from "./guards.ts";
 const commit = "../../../packages/core/src/fixed-leader/commit.ts";
 const deliver = "../../../packages/core/src/leader-log/deliver.ts";
 const failover = "../../../packages/core/src/fixed-leader/failover.ts";
+const follower = "../../../packages/core/src/fixed-leader/follower.ts";
 const merge = "../../../packages/core/src/leader-log/merge.ts";
 const handover = "../../../packages/core/src/fixed-leader/handover.ts";
 const index = "../../../packages/core/src/fixed-leader/index.ts";
@@ -209,6 +210,16 @@ export default mutants([
     replace: `delivering(log, Math.max(log.before, commitIndex - 1), index);`,
     parameters: { commands: 2 },
     property: "totalOrderBroadcast",
+  },
+  {
+    id: "ping-commits-anything",
+    about: "After a ping, a follower delivers entries that it has not compared with the leader's.",
+    source: "packages/core/src/leader-log/README.md, slow lines",
+    file: follower,
+    find: `Math.min(ping.commitIndex, agreedIndex(state))`,
+    replace: `Math.min(ping.commitIndex, lastIndex(state.durable.log))`,
+    parameters: { failovers: 1, reads: 1, pings: "on" },
+    property: "stateMachineSafety",
   },
   ...guardMutants,
 ]);

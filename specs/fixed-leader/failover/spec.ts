@@ -60,6 +60,7 @@ export default spec({
       "the disks at the start: empty; or as in Figure 8 of the Raft paper, where two leaders have left different entries",
       ["nothing", "figure-8"],
     ),
+    pings: choice("whether the leader sends pings, as in the node", ["off", "on"]),
     order: choice("whether links keep the order of messages", ["none", "fifo"]),
     claim: choice("whether every broadcast is also claimed to be delivered in the end", ["safety", "progress"]),
   },
@@ -75,7 +76,7 @@ export default spec({
     return cluster<FixedLeader, Histories>({
       nodes: nodesOf(
         nodes,
-        { silentHeartbeats: 1, entriesPerMessageMax: given.batch, ...chunks },
+        { silentHeartbeats: 1, entriesPerMessageMax: given.batch, sendsPings: given.pings === "on", ...chunks },
         isLost,
         given.earlier === "figure-8" ? afterTwoLeaders : undefined,
       ),

@@ -5,6 +5,7 @@ import { log, nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
 import { epochAfterFailover, fixedLeader, fixedLeaderConfig } from "@quorate/core/fixed-leader";
 import type { Entry, FixedLeader, FixedLeaderInput, FixedLeaderOptions, Message } from "@quorate/core/fixed-leader";
+import { isPing } from "@quorate/core/leader-log";
 
 export type Nodes = { readonly [name: string]: ClusterNode<FixedLeader> };
 
@@ -64,5 +65,5 @@ export function afterTwoLeaders({ self }: FixedLeader["config"]): FixedLeader["d
  * message has an answer, and answers can overtake others, so there would be many times as many states.
  */
 export function isAnnouncement(message: Message, cause: FixedLeaderInput): boolean {
-  return message.type === "append" && message.entries.length === 0 && cause.type !== "timeout";
+  return message.type === "append" && message.entries.length === 0 && !isPing(message) && cause.type !== "timeout";
 }

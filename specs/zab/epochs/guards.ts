@@ -51,6 +51,16 @@ export const guardMutants: readonly Mutant[] = guards([
     property: "logMatching",
   },
   {
+    id: "old-ping",
+    about: "A follower takes its commit index from the last ping, even if that is an old one.",
+    source: "packages/core/src/leader-log/README.md, slow lines",
+    file: follower,
+    find: `known > state.volatile.commitIndex ? commitTo(state, known) : unchanged(state)`,
+    replace: `commitTo(state, known)`,
+    parameters: { commands: 2, reads: 1, pings: "on" },
+    property: "commitIndexMonotonic",
+  },
+  {
     id: "follower-goes-back",
     about: "A follower takes its commit index from the last proposal, even if that is an old one.",
     source: `${paper}, step f.3.2`,

@@ -199,5 +199,15 @@ export default mutants([
     parameters: { commands: 2 },
     property: "totalOrderBroadcast",
   },
+  {
+    id: "ping-commits-anything",
+    about: "After a ping, a follower delivers entries that it has not compared with the leader's.",
+    source: "packages/core/src/leader-log/README.md, slow lines",
+    file: follower,
+    find: `Math.min(ping.commitIndex, agreedIndex(state))`,
+    replace: `Math.min(ping.commitIndex, lastIndex(state.durable.log))`,
+    parameters: { begin: "two leaders", commands: 0, reads: 1, pings: "on" },
+    property: "stateMachineSafety",
+  },
   ...guardMutants,
 ]);

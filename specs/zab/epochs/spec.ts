@@ -67,6 +67,7 @@ export default spec({
     stops: integer("nodes that stop and don't restart", { min: 0, max: 1, default: 0 }),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
     batch: integer("transactions per message, at most", { min: 1, max: 4, default: 4 }),
+    pings: choice("whether the leader sends pings, as in the node", ["off", "on"]),
     order: choice("whether links keep the order of messages", ["none", "fifo"]),
     claim: choice("whether every node is also claimed to deliver every broadcast in the end", ["safety", "progress"]),
   },
@@ -75,7 +76,7 @@ export default spec({
     const asked = nodes.slice(-given.clients);
     const commands = ["x", "y", "z"].slice(0, given.commands);
     const earlier = EARLIER[given.begin];
-    const options = { entriesPerMessageMax: given.batch };
+    const options = { entriesPerMessageMax: given.batch, sendsPings: given.pings === "on" };
     return cluster<Zab, Histories>({
       nodes:
         given.begin === "leader"

@@ -1,10 +1,11 @@
 import { flowLimits, silenceLimits } from "../leader-log/index.ts";
-import type { FlowOptions, SilenceLimits } from "../leader-log/index.ts";
+import type { FlowOptions, PingOptions, SilenceLimits } from "../leader-log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Config } from "./types.ts";
 
 /** The options of `fixedLeaderConfig`. */
 export type FixedLeaderOptions = FlowOptions &
+  PingOptions &
   Pick<SilenceLimits, "resendAfterHeartbeats"> & {
     readonly self: NodeId;
     /** All nodes of the cluster, in any order. The first one by name leads at the beginning. */
@@ -26,7 +27,8 @@ export function fixedLeaderConfig(options: FixedLeaderOptions): Config {
   const twice = nodes.find((node, at) => node === nodes[at - 1]);
   if (twice !== undefined) throw new RangeError(`Node ${twice} is named twice.`);
   if (!nodes.includes(self)) throw new RangeError(`Node ${self} is not among the nodes: ${nodes.join(", ")}.`);
-  return { self, cluster, nodes, ...flowLimits(options), ...silenceLimits(options) };
+  const pinging = options.sendsPings === true ? ({ sendsPings: true } as const) : {};
+  return { self, cluster, nodes, ...flowLimits(options), ...silenceLimits(options), ...pinging };
 }
 
 /** The number of nodes that are more than half of all. */

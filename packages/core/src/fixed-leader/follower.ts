@@ -1,6 +1,6 @@
 /** The follower's side of the leader's entries and snapshots. */
 
-import { epochAt, holds, lastWithEpochAtMost, merged, readablesUpTo } from "../leader-log/index.ts";
+import { epochAt, holds, isPing, lastWithEpochAtMost, merged, PONG, readablesUpTo } from "../leader-log/index.ts";
 import { allChunks, chunkCount, emptyLog, lastIndex, NO_CHUNKS, withChunks } from "../log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import { commitTo } from "./commit.ts";
@@ -25,6 +25,7 @@ function isFromAnother({ durable: { leader } }: FixedLeaderState, from: NodeId):
 function takeEntries(config: Config, state: FixedLeaderState, from: NodeId, message: Append): FixedLeaderStep {
   const { durable, volatile } = state;
   const { after, afterEpoch, entries } = message;
+  if (isPing(message)) return takePing(config, state, from, message);
   // The leader has all entries that are committed here, and this node may have compacted them.
   if (after < volatile.commitIndex) return agree(config, state, from, message, volatile.commitIndex);
   if (!holds(durable, after, afterEpoch)) {
@@ -47,6 +48,14 @@ function agree(
   const committed = Math.min(message.commitIndex, index);
   return andThen(committed > state.volatile.commitIndex ? commitTo(state, committed) : unchanged(state), (next) =>
     answer(config, next, from, message, { type: "agreed", index }),
+  );
+}
+
+/** A ping tells what is committed. Reads here wait for that, and the other messages that tell it may be far behind. */
+function takePing(config: Config, state: FixedLeaderState, from: NodeId, ping: Append): FixedLeaderStep {
+  const known = Math.min(ping.commitIndex, agreedIndex(state));
+  return andThen(known > state.volatile.commitIndex ? commitTo(state, known) : unchanged(state), (next) =>
+    answer(config, next, from, ping, PONG),
   );
 }
 

@@ -37,8 +37,8 @@ const clusters: readonly (readonly [string, Case<FixedLeader>])[] = [
   ["two nodes", { subject, members: fixedLeaderMembers(["a", "b"], SMALL) }],
   ["three nodes with small limits", three],
   [
-    "three nodes that resend late",
-    { subject, members: fixedLeaderMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8 }) },
+    "three nodes that resend late and ping",
+    { subject, members: fixedLeaderMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8, sendsPings: true }) },
   ],
   ["five nodes", { subject, members: fixedLeaderMembers(["a", "b", "c", "d", "e"]) }],
 ];

@@ -6,7 +6,7 @@ import type { Read } from "../total-order/index.ts";
 import { majorityOf } from "./config.ts";
 import { andThen, knownLeader, leaderOf, refuse, send, unchanged, withRole } from "./effects.ts";
 import type { ReadIndex, ReadIndexReply } from "./messages.ts";
-import { sendHeartbeats } from "./replication.ts";
+import { sendRound } from "./replication.ts";
 import type { Config, FixedLeaderState, FixedLeaderStep, WaitingRead } from "./types.ts";
 
 /** A client's read. A follower asks the leader for the index, and answers the client itself. */
@@ -47,9 +47,7 @@ export function startRound(config: Config, state: FixedLeaderState): FixedLeader
   if (commitIndex < leader.beginning) return unchanged(state);
   const round = leader.round + 1;
   const reads = { waiting: [], confirming: { round, index: commitIndex, reads: waiting } };
-  return andThen(sendHeartbeats(config, withRole(state, { ...leader, round, reads })), (next) =>
-    confirmReads(config, next),
-  );
+  return andThen(sendRound(config, withRole(state, { ...leader, round, reads })), (next) => confirmReads(config, next));
 }
 
 /** When a majority has acknowledged the round, this node still led when the round was sent. Answers the reads. */

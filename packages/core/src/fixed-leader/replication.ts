@@ -1,6 +1,6 @@
 /** The leader's messages to its followers: entries, heartbeats, and snapshots. */
 
-import { afterHeartbeat, flow, flowOrAsk } from "../leader-log/index.ts";
+import { afterHeartbeat, askForRound, flow, flowOrAsk, heartbeatFor } from "../leader-log/index.ts";
 import type { Outbox, Sending } from "../leader-log/index.ts";
 import { append } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
@@ -31,18 +31,18 @@ export function announceCommit(config: Config, state: FixedLeaderState): FixedLe
   });
 }
 
-/** Sends something to each follower, so that it answers. */
-export function sendHeartbeats(config: Config, state: FixedLeaderState): FixedLeaderStep {
-  return sendToEach(state, (leader, progress) => flowOrAsk(outboxFor(config, state, leader, progress.node), progress));
+/** Sends something to each follower, so that it acknowledges the round. */
+export function sendRound(config: Config, state: FixedLeaderState): FixedLeaderStep {
+  return sendToEach(state, (leader, progress) =>
+    askForRound(config, outboxFor(config, state, leader, progress.node), progress),
+  );
 }
 
-/** The same when the heartbeat timer fires. */
+/** The same when the heartbeat timer fires. Its answer also shows whether anything was lost. */
 export function sendTimedHeartbeats(config: Config, state: FixedLeaderState): FixedLeaderStep {
   return sendToEach(state, (leader, progress) => {
-    return flowOrAsk(
-      outboxFor(config, state, leader, progress.node),
-      afterHeartbeat(config, progress, state.durable.snapshot),
-    );
+    const counted = afterHeartbeat(config, progress, state.durable.snapshot);
+    return heartbeatFor(config, outboxFor(config, state, leader, progress.node), counted, leader.round);
   });
 }
 

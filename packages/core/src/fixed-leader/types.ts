@@ -128,6 +128,7 @@ export type Config = FlowLimits &
     readonly self: NodeId;
     readonly cluster: string;
     readonly nodes: readonly NodeId[];
+    readonly sendsPings?: true;
   };
 
 /** Total order broadcast through a fixed leader, which an operator can replace. */

@@ -3,7 +3,7 @@
 import { assertPositive } from "./flow.ts";
 import { asProbe } from "./progress.ts";
 import type { LogSnapshot } from "./epochs.ts";
-import type { Progress } from "./progress.ts";
+import type { Progress, ProgressBase } from "./progress.ts";
 
 export type SilenceLimits = {
   readonly silentHeartbeats: number;
@@ -38,4 +38,9 @@ export function afterHeartbeat<S extends LogSnapshot>(
   const sendsLatest = progress.type === "snapshot" && progress.snapshot.index === latest?.index;
   const isKept = sendsLatest && limits.resendAfterHeartbeats !== undefined;
   return isGivenUp && !isKept ? asProbe(counted, progress.match) : counted;
+}
+
+/** Whether a follower has not answered since the heartbeat before the one that was counted last. */
+export function isLate({ silent }: ProgressBase): boolean {
+  return silent >= 2;
 }

@@ -1,10 +1,11 @@
 import { flowLimits, silenceLimits } from "../leader-log/index.ts";
-import type { FlowOptions, SilenceLimits } from "../leader-log/index.ts";
+import type { FlowOptions, PingOptions, SilenceLimits } from "../leader-log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Config } from "./types.ts";
 
 /** The options of `zabConfig`. */
 export type ZabOptions = FlowOptions &
+  PingOptions &
   Pick<SilenceLimits, "resendAfterHeartbeats"> & {
     readonly self: NodeId;
     /** The first nodes of the cluster, in any order. Empty if this node joins a cluster, whose leader then has to be asked for it. */
@@ -35,5 +36,6 @@ export function zabConfig(options: ZabOptions): Config {
     throw new RangeError(`Node ${self} is not among the nodes: ${nodes.join(", ")}.`);
   }
   const repeating = options.repeatsEpoch === true ? ({ repeatsEpoch: true } as const) : {};
-  return { self, cluster, nodes, ...flowLimits(options), ...silenceLimits(options), ...repeating };
+  const pinging = options.sendsPings === true ? ({ sendsPings: true } as const) : {};
+  return { self, cluster, nodes, ...flowLimits(options), ...silenceLimits(options), ...pinging, ...repeating };
 }

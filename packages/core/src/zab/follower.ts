@@ -1,6 +1,6 @@
 /** The follower's side of the leader's history, proposals and snapshots. */
 
-import { epochAt, holds, lastWithEpochAtMost, merged, readablesUpTo } from "../leader-log/index.ts";
+import { epochAt, holds, isPing, lastWithEpochAtMost, merged, PONG, readablesUpTo } from "../leader-log/index.ts";
 import { allChunks, chunkCount, emptyLog, lastIndex, NO_CHUNKS, withChunks } from "../log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import { commitTo } from "./commit.ts";
@@ -35,6 +35,7 @@ function takeTransactions(
 ): ZabStep {
   const { durable, volatile } = state;
   const { after, afterEpoch, entries } = message;
+  if (isPing(message)) return takePing(config, state, from, message);
   // The leader has all transactions that are committed here, and this node may have compacted them.
   if (after < volatile.commitIndex) return agree(config, state, from, message, volatile.commitIndex, beginning);
   if (!holds(durable, after, afterEpoch)) {
@@ -43,6 +44,14 @@ function takeTransactions(
     return answer(config, state, from, message, { type: "behind", after, index, indexEpoch: epochAt(durable, index) });
   }
   return agree(config, withEntries(state, after, entries), from, message, after + entries.length, beginning);
+}
+
+/** A ping tells what is committed. Reads here wait for that, and the other messages that tell it may be far behind. */
+function takePing(config: Config, state: ZabState, from: NodeId, ping: NewLeader | Propose): ZabStep {
+  const known = Math.min(ping.commitIndex, agreedIndex(state));
+  return andThen(known > state.volatile.commitIndex ? commitTo(state, known) : unchanged(state), (next) =>
+    answer(config, next, from, ping, PONG),
+  );
 }
 
 function withEntries(state: ZabState, after: Index, entries: readonly Entry[]): ZabState {

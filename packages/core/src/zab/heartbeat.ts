@@ -1,16 +1,12 @@
 /** The messages that a node repeats with each heartbeat, since they may have been lost. */
 
-import { afterHeartbeat } from "../leader-log/index.ts";
-import type { NodeId } from "../protocol.ts";
+import { afterHeartbeat, isLate } from "../leader-log/index.ts";
 import { configurationOf, isQuorum, othersOf } from "./configuration.ts";
 import { announceEpoch } from "./discovery.ts";
 import { andThen, setTimer, unchanged, withRole } from "./effects.ts";
 import { discoverIfSupported, look, voteToAll } from "./election.ts";
 import { sendHeartbeats } from "./replication.ts";
 import type { Config, Discovering, Leader, ZabState, ZabStep } from "./types.ts";
-
-/** The count of a follower that has not answered the last heartbeat. */
-const LATE_HEARTBEATS = 2;
 
 export function onHeartbeat(config: Config, state: ZabState): ZabStep {
   const { role } = state.volatile;
@@ -48,9 +44,8 @@ function leadOn(config: Config, state: ZabState, leader: Leader): ZabStep {
   const progress = leader.progress.map((of) => afterHeartbeat(config, of));
   const answering = progress.filter(({ silent }) => silent < silentHeartbeats).map(({ node }) => node);
   if (!isQuorum(configurationOf(config, state), [config.self, ...answering])) return look(config, state);
-  const lateFrom = config.repeatsEpoch === true ? LATE_HEARTBEATS : Infinity;
-  const isInTime = (id: NodeId): boolean => progress.some(({ node, silent }) => node === id && silent < lateFrom);
-  const missing = othersOf(config, state).filter((id) => !isInTime(id));
+  const inTime = config.repeatsEpoch === true ? progress.filter((of) => !isLate(of)) : progress;
+  const missing = othersOf(config, state).filter((id) => !inTime.some(({ node }) => node === id));
   return andThen(
     sendHeartbeats(config, withRole(state, { ...leader, progress })),
     (next) => announceEpoch(config, next, missing),

@@ -29,8 +29,16 @@ const clusters: readonly (readonly [string, Case<Zab>])[] = [
   ["two nodes", { subject, members: zabMembers(["a", "b"], SMALL) }],
   ["three nodes with small limits", three],
   [
-    "three nodes that resend late, and repeat their epoch",
-    { subject, members: zabMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8, repeatsEpoch: true }) },
+    "three nodes that resend late, ping, and repeat their epoch",
+    {
+      subject,
+      members: zabMembers(["a", "b", "c"], {
+        ...SMALL,
+        resendAfterHeartbeats: 8,
+        sendsPings: true,
+        repeatsEpoch: true,
+      }),
+    },
   ],
   [
     "three nodes that resend late",

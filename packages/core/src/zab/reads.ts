@@ -7,7 +7,7 @@ import type { Read } from "../total-order/index.ts";
 import { configurationOf, isQuorum } from "./configuration.ts";
 import { andThen, establishedLeader, knownLeader, leaderOf, refuse, send, unchanged, withRole } from "./effects.ts";
 import type { ReadIndex, ReadIndexReply } from "./messages.ts";
-import { sendHeartbeats } from "./replication.ts";
+import { sendRound } from "./replication.ts";
 import type { Config, ZabState, ZabStep } from "./types.ts";
 
 /** A client's read. Another node than the leader asks it for the index, and answers the client itself. */
@@ -41,9 +41,7 @@ export function startRound(config: Config, state: ZabState): ZabStep {
   if (waiting.length === 0 || confirming !== null) return unchanged(state);
   const round = leader.round + 1;
   const reads = { waiting: [], confirming: { round, index: state.volatile.commitIndex, reads: waiting } };
-  return andThen(sendHeartbeats(config, withRole(state, { ...leader, round, reads })), (next) =>
-    confirmReads(config, next),
-  );
+  return andThen(sendRound(config, withRole(state, { ...leader, round, reads })), (next) => confirmReads(config, next));
 }
 
 /** When a quorum has acknowledged the round, this node still led when the round was sent. Answers the reads. */

@@ -1,6 +1,6 @@
 /** The leader's messages to the nodes that have accepted its epoch. */
 
-import { flow, flowOrAsk } from "../leader-log/index.ts";
+import { askForRound, flow, flowOrAsk, heartbeatFor } from "../leader-log/index.ts";
 import type { Outbox, Sending } from "../leader-log/index.ts";
 import { lastIndex } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
@@ -21,9 +21,18 @@ export function announceCommit(config: Config, state: ZabState, nodes: readonly 
   return { state, effects: others.map((node) => send(config, state, node, commit, "now")) };
 }
 
-/** Sends something to each follower, so that it answers. */
+/** Sends something to each follower, so that it acknowledges the round. */
+export function sendRound(config: Config, state: ZabState): ZabStep {
+  return sendToEach(state, (leader, progress) =>
+    askForRound(config, outboxFor(config, state, leader, progress.node), progress),
+  );
+}
+
+/** The same when the heartbeat timer fires. Its answer also shows whether anything was lost. */
 export function sendHeartbeats(config: Config, state: ZabState): ZabStep {
-  return sendToEach(state, (leader, progress) => flowOrAsk(outboxFor(config, state, leader, progress.node), progress));
+  return sendToEach(state, (leader, progress) =>
+    heartbeatFor(config, outboxFor(config, state, leader, progress.node), progress, leader.round),
+  );
 }
 
 /** The next message shows what was lost: the follower refuses it if it lacks anything that was sent before. */

@@ -182,6 +182,7 @@ export type Config = FlowLimits &
     /** The first voters. Empty at a node that joins. */
     readonly nodes: readonly NodeId[];
     readonly repeatsEpoch?: true;
+    readonly sendsPings?: true;
   };
 
 /** Zab: total order broadcast that also keeps the order of each primary. */

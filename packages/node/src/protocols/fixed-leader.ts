@@ -3,6 +3,7 @@
 import { log } from "@quorate/core";
 import { firstLeader, fixedLeader, fixedLeaderConfig, knownLeader, leaderOf } from "@quorate/core/fixed-leader";
 import type { Durable, FixedLeader } from "@quorate/core/fixed-leader";
+import { isPing } from "@quorate/core/leader-log";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
 import { node, readEntry, readFixedLeaderMessage } from "./fixed-leader-messages.ts";
@@ -46,6 +47,7 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
       uncommittedMax: 16_384,
       // A follower answers the next heartbeat after a loss, so a missing answer is only slow.
       resendAfterHeartbeats: 64,
+      sendsPings: true,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),
     });
   },
@@ -60,7 +62,7 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
   },
 
   // Followers refuse entries that overtake others, and these are then sent again.
-  isInOrder: ({ type }) => type === "append" || type === "install",
+  isInOrder: (message) => (message.type === "append" ? !isPing(message) : message.type === "install"),
 
   hasEntries: (message) => message.type === "append" && message.entries.length > 0,
 

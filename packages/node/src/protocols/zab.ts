@@ -3,6 +3,7 @@
 import { log, nodeId } from "@quorate/core";
 import { configurationOf, isChanging, knownLeader, leaderOf, othersOf, zab, zabConfig } from "@quorate/core/zab";
 import type { Durable, Zab } from "@quorate/core/zab";
+import { isPing } from "@quorate/core/leader-log";
 import * as z from "zod";
 import type { Layout } from "../storage/index.ts";
 import { SHORT_MESSAGE_BYTES, UNDER_WAY } from "./flow.ts";
@@ -57,6 +58,7 @@ export const zabRunnable: Runnable<Zab> = {
       resendAfterHeartbeats: 64,
       // Heartbeats wait behind long transactions.
       repeatsEpoch: true,
+      sendsPings: true,
       silentHeartbeats: Math.floor(setup.electionMs / setup.heartbeatMs),
     });
   },
@@ -71,7 +73,10 @@ export const zabRunnable: Runnable<Zab> = {
   },
 
   // Followers refuse transactions that overtake others, and deliver what is committed as soon as they have it.
-  isInOrder: ({ type }) => type === "newLeader" || type === "propose" || type === "commit" || type === "snap",
+  isInOrder(message) {
+    const { type } = message;
+    return type === "newLeader" || type === "propose" ? !isPing(message) : type === "commit" || type === "snap";
+  },
 
   hasEntries: (message) => (message.type === "newLeader" || message.type === "propose") && message.entries.length > 0,
 

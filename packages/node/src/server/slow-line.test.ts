@@ -40,6 +40,24 @@ for (const protocol of protocols.values()) {
         expect(leader.view.term).toBe(term);
       });
 
+      // With paxos-rounds, a read has its place in the order.
+      test.skipIf(runnable.acceptsAnywhere)("reads don't wait for the next value, and see the last one", async () => {
+        const { trio, leader, follower, write } = await started();
+        write(leader);
+        await trio.pass(100);
+        write(leader);
+        await trio.pass(seconds * 1_000 + 1_500);
+        const { longBytes } = trio.lines;
+        const seen: number[] = [];
+        for (const at of [leader, follower])
+          at.linearize().then(
+            () => seen.push(at.store.revision),
+            () => undefined,
+          );
+        await trio.pass(100);
+        expect([seen, trio.lines.longBytes]).toEqual([[2, 2], longBytes]);
+      });
+
       test("a follower's value is chosen", async () => {
         const { follower, write, expectChosen } = await started();
         write(follower);
