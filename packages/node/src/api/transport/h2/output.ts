@@ -13,16 +13,13 @@ export class Output {
   #frames: Buffer[] = [];
   #bytes = 0;
   #isFlushDue = false;
+  #hasPaused = false;
   #isClosed = false;
 
   /** `onRoom` is called when streams that wait may be able to send again. */
   constructor(socket: Socket, onRoom: () => void) {
     this.#socket = socket;
     this.#onRoom = onRoom;
-    socket.on("drain", () => {
-      if (socket.isPaused()) socket.resume();
-      onRoom();
-    });
   }
 
   get isFull(): boolean {
@@ -52,10 +49,21 @@ export class Output {
     const bytes = this.#frames.length === 1 ? first : Buffer.concat(this.#frames, this.#bytes);
     this.#frames = [];
     this.#bytes = 0;
-    this.#socket.write(bytes);
-    if (this.isUnread) this.#socket.pause();
-    if (!this.isFull) this.#onRoom();
+    this.#socket.write(bytes, this.#offerRoom);
+    if (this.isUnread) {
+      this.#hasPaused = true;
+      this.#socket.pause();
+    }
+    this.#offerRoom();
   }
+
+  /** Called after each write. The event `drain` needs an empty socket, and a busy stream may never let it become empty. */
+  readonly #offerRoom = (error?: Error | null): void => {
+    if (error instanceof Error || this.#socket.writableLength >= BYTES_FULL) return;
+    if (this.#hasPaused) this.#socket.resume();
+    this.#hasPaused = false;
+    this.#onRoom();
+  };
 
   /** Nothing is written any more. */
   close(): void {

@@ -1,0 +1,90 @@
+/** Flow control, on a line that takes each write only when the test says so. */
+
+import type { Socket } from "node:net";
+import { Duplex } from "node:stream";
+import { setImmediate as turn } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
+import { PacedWork } from "../../../sockets/paced-work.ts";
+import { SlicedReading } from "../../../sockets/sliced-reading.ts";
+import { Connection } from "./connection.ts";
+import { FrameCutter, PREFACE, SETTING, TYPE, numberFrame, settingsFrame } from "./framing.ts";
+import type { Frame } from "./framing.ts";
+import { headers } from "./raw-client.ts";
+import type { Stream } from "./stream.ts";
+
+const MIB = 1024 * 1024;
+
+class Line {
+  readonly frames: Frame[] = [];
+  readonly #streams: Stream[] = [];
+  readonly #cutter = new FrameCutter();
+  readonly #writes: (() => void)[] = [];
+  readonly #socket = new Duplex({
+    read: () => undefined,
+    write: (bytes: Buffer, _, done) => {
+      this.#cutter.push(bytes, (frame) => this.frames.push(frame) > 0);
+      this.#writes.push(done);
+    },
+  });
+
+  constructor() {
+    const socket = Object.assign(this.#socket, { setNoDelay: () => undefined }) as object as Socket;
+    const connection = new Connection(socket, {
+      maxConcurrentStreams: 10,
+      streamWindowBytes: MIB,
+      connectionWindowBytes: 4 * MIB,
+      headerBytesMax: 1024,
+      reading: new SlicedReading(),
+      closings: new PacedWork(1),
+      onStream: (stream) => void this.#streams.push(stream),
+      onClose: () => undefined,
+    });
+    onTestFinished(() => connection.destroy());
+  }
+
+  /** Sends the client's frames, and opens a stream after them. So they have been handled when it resolves. */
+  async open(...frames: readonly Buffer[]): Promise<Stream> {
+    const at = this.#streams.length;
+    this.#socket.push(Buffer.concat([...frames, headers(2 * at + 1, "/test")]));
+    while (true) {
+      await turn();
+      const stream = this.#streams[at];
+      if (stream !== undefined) return stream;
+    }
+  }
+
+  async takeOne(): Promise<void> {
+    this.#writes.shift()?.();
+    await turn();
+  }
+
+  /** The frames since the last call. */
+  async takeAll(): Promise<readonly Frame[]> {
+    do await this.takeOne();
+    while (this.#writes.length > 0);
+    return this.frames.splice(0);
+  }
+}
+
+function streamWindow(bytes: number): Buffer {
+  return settingsFrame([[SETTING.initialWindowSize, bytes]]);
+}
+
+test("a short answer gets its turn although another stream never lets the socket become empty", async () => {
+  const line = new Line();
+  const busy = await line.open(PREFACE, streamWindow(16 * MIB), numberFrame(TYPE.windowUpdate, 0, 16 * MIB));
+  const short = await line.open();
+  await line.takeAll();
+  busy.send(Buffer.alloc(100_000));
+  await turn();
+  busy.send(Buffer.alloc(8 * MIB));
+  await turn();
+  short.send(Buffer.alloc(10));
+  expect(short.queuedBytes).toBe(10);
+  for (let count = 0; count < 10; count++) {
+    await line.takeOne();
+    busy.onWindow(100_000);
+    await turn();
+  }
+  expect(short.queuedBytes).toBe(0);
+});
