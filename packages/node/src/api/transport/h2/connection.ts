@@ -348,8 +348,9 @@ export class Connection implements StreamHost {
     for (let at = 0; at < payload.length; at += 6) {
       if (payload.readUInt16BE(at) === SETTING.initialWindowSize) initialWindow = payload.readUInt32BE(at + 2);
     }
-    if (initialWindow !== null) this.#onInitialWindow(initialWindow);
+    // A client may enforce its old window until it gets this.
     this.#output.add(frameOf(TYPE.settings, FLAG.ack, 0, Buffer.alloc(0)));
+    if (initialWindow !== null) this.#onInitialWindow(initialWindow);
   }
 
   /** Section 6.9.2: the change also applies to open streams. */

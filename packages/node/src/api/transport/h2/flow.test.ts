@@ -88,3 +88,12 @@ test("a short answer gets its turn although another stream never lets the socket
   }
   expect(short.queuedBytes).toBe(0);
 });
+
+test("a larger window in the settings is acknowledged before it is used", async () => {
+  const line = new Line();
+  const stream = await line.open(PREFACE, streamWindow(0));
+  stream.send(Buffer.alloc(10));
+  await line.takeAll();
+  await line.open(streamWindow(10));
+  expect(await line.takeAll()).toMatchObject([{ type: TYPE.settings }, { type: TYPE.data }]);
+});
