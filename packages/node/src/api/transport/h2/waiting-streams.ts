@@ -10,6 +10,8 @@ type Waiting = Pick<Stream, "queuedBytes" | "pump">;
  */
 export class WaitingStreams {
   readonly #streams = new Set<Waiting>();
+  /** The short ones among them. */
+  readonly #short = new Set<Waiting>();
   readonly #hasRoom: () => boolean;
   #areShortFirst = false;
 
@@ -19,25 +21,27 @@ export class WaitingStreams {
 
   add(stream: Waiting): void {
     this.#streams.add(stream);
+    if (stream.queuedBytes <= LONG_BYTES) this.#short.add(stream);
+    else this.#short.delete(stream);
   }
 
   delete(stream: Waiting): void {
     this.#streams.delete(stream);
+    this.#short.delete(stream);
   }
 
   /** Lets them send while there is room. One that is unfinished adds itself again, behind the others. */
   pump(): void {
     if (this.#streams.size === 0 || !this.#hasRoom()) return;
     this.#areShortFirst = !this.#areShortFirst;
-    if (this.#areShortFirst) this.#pumpUpTo(LONG_BYTES);
-    this.#pumpUpTo(Infinity);
+    if (this.#areShortFirst) this.#pumpEach(this.#short);
+    this.#pumpEach(this.#streams);
   }
 
-  #pumpUpTo(queuedBytesMax: number): void {
-    for (const stream of this.#streams) {
+  #pumpEach(streams: ReadonlySet<Waiting>): void {
+    for (const stream of streams) {
       if (!this.#hasRoom()) return;
-      if (stream.queuedBytes > queuedBytesMax) continue;
-      this.#streams.delete(stream);
+      this.delete(stream);
       stream.pump(FRAME_BYTES_MAX);
     }
   }
