@@ -48,6 +48,8 @@ const FAREWELL_MS = 1_000;
  * thousand long requests. Each is in the heap until its promise is settled, even if it is refused at once.
  */
 const BEGUN_BYTES_MAX = 4 * 1024 * 1024;
+/** The client gets its window back in so many parts. With two, a distant one could send only half of it in each round trip. */
+const WINDOW_PARTS = 16;
 const PRIORITY_BYTES = 5;
 const PING_BYTES = 8;
 
@@ -153,7 +155,7 @@ export class Connection implements StreamHost {
 
   consumed(bytes: number): void {
     this.#consumed += bytes;
-    if (2 * this.#consumed < this.#options.connectionWindowBytes) return;
+    if (WINDOW_PARTS * this.#consumed < this.#options.connectionWindowBytes) return;
     this.#output.add(numberFrame(TYPE.windowUpdate, 0, this.#consumed));
     this.#receiveWindow += this.#consumed;
     this.#consumed = 0;

@@ -9,7 +9,7 @@ import { SlicedReading } from "../../../sockets/sliced-reading.ts";
 import { Connection } from "./connection.ts";
 import { FrameCutter, PREFACE, SETTING, TYPE, numberFrame, settingsFrame } from "./framing.ts";
 import type { Frame } from "./framing.ts";
-import { headers } from "./raw-client.ts";
+import { data, headers } from "./raw-client.ts";
 import type { Stream } from "./stream.ts";
 
 const MIB = 1024 * 1024;
@@ -96,4 +96,15 @@ test("a larger window in the settings is acknowledged before it is used", async 
   await line.takeAll();
   await line.open(streamWindow(10));
   expect(await line.takeAll()).toMatchObject([{ type: TYPE.settings }, { type: TYPE.data }]);
+});
+
+test("a client gets nearly all of the connection's window back, but not what a paused stream holds", async () => {
+  const line = new Line();
+  const [paused, read] = [await line.open(PREFACE), await line.open()];
+  paused.pause();
+  await line.takeAll();
+  const piece = Buffer.alloc(MIB / 64);
+  await line.open(...[paused, read].flatMap(({ id }) => Array.from({ length: 16 }, () => data(id, piece, 0))));
+  const updates = (await line.takeAll()).filter(({ type, stream }) => type === TYPE.windowUpdate && stream === 0);
+  expect(updates.map(({ payload }) => payload.readUInt32BE(0))).toEqual([MIB / 4]);
 });
