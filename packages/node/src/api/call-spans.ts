@@ -26,6 +26,7 @@ export function spanned([path, method]: NamedMethod, spans: Spans): NamedMethod 
     const span = spans.call(path, (name) => context.metadata(name));
     const watched: ServerStream = {
       send: (message) => stream.send(message),
+      queuedBytes: () => stream.queuedBytes(),
       finish(status) {
         span.end(status.code === CODE.ok ? null : `${codeName(status.code)} ${status.message}`);
         stream.finish(status);

@@ -17,6 +17,7 @@ test("the messages of calls and streams are counted in both directions, and arri
   const done: string[] = [];
   const stream: ServerStream = {
     send: (message) => done.push(`sent ${message.length}`) > 0,
+    queuedBytes: () => 0,
     finish: ({ code }) => void done.push(`finished ${code}`),
   };
   const [, streaming] = counted(
@@ -51,6 +52,7 @@ test("a message in pieces counts with its bytes", () => {
     return { message: () => undefined, end: () => undefined, drained: () => undefined, closed: () => undefined };
   };
   const [, method] = counted(["/a", { kind: "stream", open }], traffic);
-  if (method.kind === "stream") method.open({ send: () => true, finish: () => undefined }, context);
+  if (method.kind === "stream")
+    method.open({ send: () => true, queuedBytes: () => 0, finish: () => undefined }, context);
   expect(sent).toBe(30);
 });

@@ -25,6 +25,7 @@ export function counted([path, method]: NamedMethod, traffic: Traffic): NamedMet
         traffic.onSent(bytesOfAnswer(message));
         return stream.send(message);
       },
+      queuedBytes: () => stream.queuedBytes(),
       finish: (status) => stream.finish(status),
     };
     const handler = method.open(sending, context);

@@ -170,7 +170,11 @@ test("the span of a stream that the member ends has its status, and ends once", 
     ],
     new Spans(tracer),
   );
-  const stream = { send: () => true, finish: ({ message }: { readonly message: string }) => note(message)() };
+  const stream = {
+    send: () => true,
+    queuedBytes: () => 0,
+    finish: ({ message }: { readonly message: string }) => note(message)(),
+  };
   const handler = method.kind === "stream" ? method.open(stream, { metadata: () => undefined }) : null;
   handler?.drained();
   expect(tracer.spans).toMatchObject([{ isOver: false }]);

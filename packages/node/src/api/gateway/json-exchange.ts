@@ -149,6 +149,10 @@ export class JsonExchange implements Exchange, StreamListener {
     return !this.#isFull;
   }
 
+  queuedBytes(): number {
+    return this.#request.queuedBytes;
+  }
+
   finish(status: Status): void {
     if (!this.#request.isResponded && status.code !== CODE.ok) {
       const isStream = this.#forms.hasManyResponses && !this.#isInvalid;

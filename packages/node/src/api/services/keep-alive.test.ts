@@ -75,7 +75,10 @@ test.each(["drained", "closed"] as const)(
   async (event) => {
     const [, method] = keepAliveMethod(new ApiMember(served.backend, TEST_LIMITS, () => undefined));
     if (method.kind !== "stream") throw new Error("Renewals are a stream.");
-    const stream = method.open({ send: () => false, finish: () => undefined }, { metadata: () => undefined });
+    const stream = method.open(
+      { send: () => false, queuedBytes: () => 0, finish: () => undefined },
+      { metadata: () => undefined },
+    );
     await stream.message(new Uint8Array());
     await setImmediate();
     const onTaken = vi.fn();

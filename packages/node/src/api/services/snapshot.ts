@@ -11,6 +11,7 @@ import { REQUEST_ERRORS } from "../errors.ts";
 import { OK, StatusError } from "../status.ts";
 import { firstSlice, hasTime, nextSlice } from "../time-slices.ts";
 import type { Message } from "../transport/transport.ts";
+import { whenUnread } from "../transport/unread.ts";
 
 const BLOB_BYTES_MAX = 32 * 1024;
 
@@ -28,9 +29,10 @@ export function snapshotMethod(member: ApiMember): NamedMethod {
       let resume = (): void => undefined;
       const room = (): Promise<void> =>
         new Promise((resolve, reject) => {
-          const timer = setTimeout(() => reject(new StatusError(REQUEST_ERRORS.snapshotUnread)), unreadMs);
+          const giveUp = (): void => reject(new StatusError(REQUEST_ERRORS.snapshotUnread));
+          const stop = whenUnread(() => server.queuedBytes(), unreadMs, giveUp);
           resume = () => {
-            clearTimeout(timer);
+            stop();
             resolve();
           };
         });

@@ -124,7 +124,8 @@ function streamHandler({ open }: StreamMethod, onBegin: () => OnEnd) {
       isOver || stream.write(Buffer.concat(message instanceof Uint8Array ? [message] : message));
     let handler: ReturnType<typeof open> | null = null;
     try {
-      handler = open({ send, finish }, contextOf(stream.metadata));
+      // This transport does not tell how many bytes wait.
+      handler = open({ send, queuedBytes: () => 0, finish }, contextOf(stream.metadata));
     } catch (error) {
       finish(statusOf(error));
       return;

@@ -32,7 +32,7 @@ export class RigClient {
 
   constructor(member: ApiMember, hub: WatchHub) {
     const send = (message: Message): boolean => this.messages.push(message) > 0 && !this.isSlow;
-    this.session = new WatchSession(member, hub, { send, finish: () => undefined });
+    this.session = new WatchSession(member, hub, { send, queuedBytes: () => 0, finish: () => undefined });
   }
 
   get responses(): readonly Response[] {

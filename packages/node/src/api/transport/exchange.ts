@@ -25,6 +25,8 @@ export interface Exchange {
   respondLong(answer: LongMessage, onEnd: (code: Code) => void): void;
   /** Sends one of several responses. Returns false if the sender should pause until `drained`. */
   send(message: Message): boolean;
+  /** How much waits for the client to read. */
+  queuedBytes(): number;
   /** Ends with a status, after all that was sent before. */
   finish(status: Status): void;
   /** From now on, what the client sends is ignored. */

@@ -91,6 +91,10 @@ export class GrpcExchange implements Exchange, StreamListener {
     return hasRoom;
   }
 
+  queuedBytes(): number {
+    return this.#stream.queuedBytes;
+  }
+
   finish(status: Status): void {
     if (this.#stream.isResponded) this.#stream.end(trailersOf(status));
     else this.#stream.respondOnly(statusOnly(status));

@@ -5,6 +5,7 @@ import { bufferOver } from "./frames.ts";
 import { ERROR } from "./h2/framing.ts";
 import type { Stream } from "./h2/stream.ts";
 import type { LongMessage } from "./transport.ts";
+import { whenUnread } from "./unread.ts";
 
 type Sending = Pick<Stream, "send" | "end" | "reset" | "isClosed" | "queuedBytes">;
 
@@ -59,19 +60,15 @@ export class LongAnswer {
 
   /** Waits until the client has read what was sent. Resolves with false if it stops reading. */
   #room(): Promise<boolean> {
-    const stream = this.#stream;
-    let waiting = stream.queuedBytes;
+    const queuedBytes = (): number => this.#stream.queuedBytes;
     return new Promise((resolve) => {
       const end = (hasRoom: boolean): void => {
-        clearInterval(timer);
+        stop();
         clearTimeout(slowTimer);
         resolve(hasRoom);
       };
       const slowTimer = setTimeout(this.#message.onWait, SLOW_MS);
-      const timer = setInterval(() => {
-        if (stream.queuedBytes === waiting) end(false);
-        waiting = stream.queuedBytes;
-      }, this.#message.unreadMs);
+      const stop = whenUnread(queuedBytes, this.#message.unreadMs, () => end(false));
       this.#resume = () => end(true);
     });
   }

@@ -78,6 +78,10 @@ export class StreamCall implements ServerStream {
     return this.#isOver || this.#exchange.send(message);
   }
 
+  queuedBytes(): number {
+    return this.#exchange.queuedBytes();
+  }
+
   finish(status: Status): void {
     if (!this.#end(status.code)) return;
     // Later messages are ignored.

@@ -29,6 +29,8 @@ export interface ServerStream {
    * anyway.
    */
   send(message: Message): boolean;
+  /** How much waits for the client to read. */
+  queuedBytes(): number;
   /** Ends the stream with a status, after all messages sent before. */
   finish(status: Status): void;
 }

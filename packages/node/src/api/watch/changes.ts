@@ -31,6 +31,7 @@ export function onChangeOf(
       }
       return true;
     },
+    queuedBytes: () => 0,
     finish: () => undefined,
   };
   // Its caller could not be told of a refusal. Each of these belongs to an open call, and those have their own limits.
