@@ -2,7 +2,7 @@
  * Delivers the store's events to all watchers of this member.
  *
  * A watcher is either up to date, in `#synced`, and receives each batch of events when it is applied; or it is behind, in its
- * session's `behind`, and catches up from the store's history in bounded slices. Nothing is queued for slow readers: they fall
+ * session's `behind`, and catches up from the store's history in bounded slices. Little is queued for slow readers: they fall
  * behind. Either way a watcher receives its events in the order of revisions, each once, since it is in only one of the two
  * places and `next` is its next revision.
  *

@@ -13,6 +13,7 @@ import type { Message, ServerStream } from "../transport/transport.ts";
 import type { Batch } from "./batch.ts";
 import type { WatchHub } from "./hub.ts";
 import { intervalOf } from "./intervals.ts";
+import { Reserve } from "./reserve.ts";
 import { encodeWatchResponse } from "./responses.ts";
 import type { WatcherRoom } from "./room.ts";
 import { watchIdField, watchIdOf } from "./watch-id.ts";
@@ -44,6 +45,8 @@ export class WatchSession {
   readonly #early = new Set<Watcher>();
   #nextId = 0;
   #isPaused = false;
+  /** Only while the stream is full, and has several watchers. */
+  #reserve: Reserve | null = null;
   /** The applied revisions at the first and at the last request for progress that is not answered. */
   #asked: { readonly first: number; readonly last: number } | null = null;
   /** Whether it is time for the regular reports of progress. */
@@ -75,6 +78,7 @@ export class WatchSession {
 
   drained(): void {
     this.#isPaused = false;
+    this.#reserve = null;
     this.#room?.resolve();
     this.#room = null;
     this.reportProgress();
@@ -91,6 +95,7 @@ export class WatchSession {
   async #leave(): Promise<void> {
     // Nothing more is encoded for the watchers that are left.
     this.#isPaused = true;
+    this.#reserve = null;
     const pace = new Pace();
     for (const watcher of this.#watchers.values()) {
       this.#remove(watcher);
@@ -107,7 +112,7 @@ export class WatchSession {
     const { limits } = this.#member;
     const portions = batch.portionsFrom(watcher.next);
     for (const portion of portions) {
-      if (this.#isPaused) return portion.first;
+      if (this.#isPaused && !this.#takeReserve(watcher, portion.bytes)) return portion.first;
       if (!watcher.fragment && portion.bytes > (limits.maxWatchResponseBytes ?? MESSAGE_BYTES_MAX)) {
         this.#cancelLong(watcher, portion.last);
         return null;
@@ -121,6 +126,10 @@ export class WatchSession {
       watcher.active = true;
     }
     return batch.rest === null || watcher.next > upTo ? null : Math.max(batch.rest, watcher.next);
+  }
+
+  #takeReserve(watcher: Watcher, bytes: number): boolean {
+    return this.#reserve !== null && !this.behind.has(watcher) && this.#reserve.take(watcher.id, bytes);
   }
 
   /** Clients accept no response with all events of this revision. */
@@ -260,6 +269,7 @@ export class WatchSession {
   #sendBytes(bytes: Message): void {
     if (this.#stream.send(bytes) || this.#isPaused) return;
     this.#isPaused = true;
+    if (this.#watchers.size > 1) this.#reserve = new Reserve();
     let resolve = (): void => {};
     const promise = new Promise<void>((resolved) => {
       resolve = resolved;
