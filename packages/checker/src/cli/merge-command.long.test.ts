@@ -201,3 +201,14 @@ test("parts of different divisions of the same work are not joined", async () =>
   expect(stderr).toContain("third.json and half.json are not parts of the same whole");
   expect(code).toBe(EXIT.load);
 });
+
+test.each([
+  ["--continue", ["run", "counter.ts"]],
+  ["--full", []],
+])("parts with and without %s are not joined", async (flag, words) => {
+  await workplace.check(...words, "--shard", "1/2", "--results", "lax.json");
+  await workplace.check(...words, flag, "--shard", "2/2", "--results", "strict.json");
+  const { stderr, code } = await workplace.check("merge", "lax.json", "strict.json");
+  expect(stderr).toContain(`strict.json was saved with ${flag}, and lax.json without it`);
+  expect(code).toBe(EXIT.load);
+});

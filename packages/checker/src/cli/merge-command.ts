@@ -60,6 +60,7 @@ const schema: z.ZodType<ShardResults> = z.object({
   parts: z.int().positive(),
   whole: z.string(),
   sources: z.string().exactOptional(),
+  flags: z.array(z.string()).exactOptional(),
   isUnloaded: z.literal(true).exactOptional(),
   size: z.int().nonnegative().max(SIZE_MAX),
   seconds: z.number(),
@@ -94,6 +95,7 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     const why = `${changed.file} and ${one?.file} are of different sources`;
     throw new UserError(EXIT.load, `${why}: run one of these parts again.`);
   }
+  rejectMixedFlags(loaded);
   const results = withoutRepeats(all.flatMap((part) => part.results)).filter(
     ({ index }) => index >= 0 && index < first.size,
   );
@@ -126,6 +128,18 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     `\n${verdict}: ${good} of ${first.size} came out as expected, in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}.`,
   );
   return code;
+}
+
+/** @throws UserError if one part has checked less than another */
+function rejectMixedFlags(parts: readonly (ShardResults & { readonly file: string })[]): void {
+  for (const { file, flags = [] } of parts) {
+    for (const flag of flags) {
+      const other = parts.find((part) => part.flags?.includes(flag) === false);
+      if (other === undefined) continue;
+      const why = `${file} was saved with --${flag}, and ${other.file} without it`;
+      throw new UserError(EXIT.load, `${why}: run one of these parts again.`);
+    }
+  }
 }
 
 /** One result for each piece of work, in their order. A part that was run again has left several. */

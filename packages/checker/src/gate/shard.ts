@@ -33,7 +33,12 @@ export interface ShardOptions {
   readonly results?: string;
   /** A file for the results in JUnit's format. */
   readonly junit?: string;
+  readonly continue?: true;
+  readonly full?: true;
 }
+
+/** With these flags, a model may fail that passes without them. */
+const STRICT_FLAGS = ["continue", "full"] as const;
 
 /** A model or a mutant: its name, and roughly how long it takes, in transitions. */
 export interface Work {
@@ -66,6 +71,8 @@ export interface ShardResults extends Shard {
   readonly whole: string;
   /** A hash of the specs, of their manifests and mutants, and of all that they import. Earlier versions did not save it. */
   readonly sources?: string;
+  /** The part's flags that all parts must share. Earlier versions did not save them. */
+  readonly flags?: readonly string[];
   /** Set if the part could not load its work. Its only result is that error, and it says nothing about the whole. */
   readonly isUnloaded?: true;
   readonly size: number;
@@ -141,6 +148,7 @@ export class ShardRun {
   readonly #file: string | null;
   readonly #junit: string | null;
   readonly #sources: string | null;
+  readonly #flags: readonly string[];
   readonly #started = performance.now();
   readonly #results: WorkResult[] = [];
   /** Drawings of counterexamples by the titles of their work. */
@@ -168,17 +176,14 @@ export class ShardRun {
     }
   }
 
-  private constructor(
-    console: Console,
-    all: readonly Work[],
-    { shard = { part: 1, parts: 1 }, results, junit }: ShardOptions,
-    sources: string | null,
-  ) {
+  private constructor(console: Console, all: readonly Work[], options: ShardOptions, sources: string | null) {
+    const { shard = { part: 1, parts: 1 }, results, junit } = options;
     this.#all = all;
     this.#shard = shard;
     this.#file = results ?? null;
     this.#junit = junit ?? null;
     this.#sources = sources;
+    this.#flags = STRICT_FLAGS.filter((flag) => options[flag] === true);
     this.indices = workOf(all, shard);
     this.console = { ...console, report: (line) => this.#report(console, line) };
     // Better now than after hours of work. Neither file loses its content if the other can't be written.
@@ -252,6 +257,7 @@ export class ShardRun {
       whole: createHash("sha256").update(titles).digest("hex"),
       ...(this.#sources === null ? {} : { sources: this.#sources }),
       ...(this.#all[0] === LOADING ? { isUnloaded: true } : {}),
+      flags: this.#flags,
       size: this.#all.length,
       seconds: Math.round((performance.now() - this.#started) / 1000),
       results: this.#results,
