@@ -212,3 +212,17 @@ test.each([
   expect(stderr).toContain(`strict.json was saved with ${flag}, and lax.json without it`);
   expect(code).toBe(EXIT.load);
 });
+
+test.each([
+  ["await new Promise(() => {});", EXIT.evaluation],
+  ["process.exit(0);", EXIT.evaluation],
+  ["process.exit(1);", EXIT.load],
+  ['setInterval(() => { if (process.exitCode === 0) throw new Error("after the last result"); }, 5);', EXIT.evaluation],
+])("a spec that ends the process leaves no good results: %s", async (line, expected) => {
+  const files = ["--results", "ends.json", "--junit", "ends.xml"];
+  await workplace.check("run", "counter.ts:holds", ...files);
+  workplace.write("ends.ts", `${workplace.read("counter.ts")}\n${line}\n`);
+  await workplace.check("run", "ends.ts", ...files);
+  expect((await workplace.check("merge", "ends.json")).code).toBe(expected);
+  expect(workplace.read("ends.xml")).toContain('errors="1"');
+});

@@ -18,7 +18,7 @@ import type { ExitCode } from "../exit.ts";
 import type { Diagram } from "../diagram/diagram.ts";
 import { annotationOf, appendSummary, isGitHub, warningAnnotationOf } from "../ci/github.ts";
 import { writeJunit } from "../ci/junit.ts";
-import { withMissing } from "../ci/outcome.ts";
+import { isGood, withMissing } from "../ci/outcome.ts";
 import type { Outcome } from "../ci/outcome.ts";
 import { makeFolder } from "../folders.ts";
 
@@ -139,6 +139,8 @@ async function sourcesOf(console: Console, all: readonly Work[], { shard }: Shar
 
 /** Does this machine's part of some work, and saves its results if there is a file for them. */
 export class ShardRun {
+  /** The run that this process has opened. */
+  static #current: ShardRun | null = null;
   /** The indices of the work to do here. */
   readonly indices: readonly number[];
   /** Prints, and notes what is reported. */
@@ -157,22 +159,47 @@ export class ShardRun {
 
   static async open(console: Console, all: readonly Work[], options: ShardOptions): Promise<ShardRun> {
     const sources = options.results === undefined ? null : await sourcesOf(console, all, options);
-    return new ShardRun(console, all, options, sources);
+    ShardRun.#current = new ShardRun(console, all, options, sources);
+    return ShardRun.#current;
   }
 
   /**
-   * Runs a command. If it can't load its work, that is its result: otherwise the files of an earlier command would pass for this
-   * one's.
+   * Runs a command. If it can't load its work, or a spec ends the process, that is its result: otherwise files with good results
+   * would hide the failure.
    */
   static async savingLoadError(options: ShardOptions, command: () => ExitCode | Promise<ExitCode>): Promise<ExitCode> {
+    if (options.results === undefined && options.junit === undefined) return await command();
+    let isReported = false;
+    process.on("exit", () => {
+      const run = ShardRun.#current;
+      // A spec's timer may throw after the last result.
+      const isHidden = run === null ? !isReported : process.exitCode === EXIT.evaluation && run.#outcomes.every(isGood);
+      if (isHidden) ShardRun.#saveExit(options);
+    });
     try {
-      return await command();
+      const code = await command();
+      isReported = true;
+      return code;
     } catch (error) {
-      const isSaved = options.results !== undefined || options.junit !== undefined;
-      if (!isSaved || !(error instanceof UserError) || error.exitCode !== EXIT.load) throw error;
-      const run = new ShardRun(openConsole(false), [LOADING], options, null);
-      run.fail(0, error);
+      if (!(error instanceof UserError) || error.exitCode === EXIT.evaluation) throw error;
+      isReported = true;
+      // A command that is refused keeps the earlier files.
+      if (error.exitCode !== EXIT.load) throw error;
+      new ShardRun(openConsole(false), [LOADING], options, null).fail(0, error);
       return error.exitCode;
+    }
+  }
+
+  /** Saves the exit of this process as its only result. */
+  static #saveExit(options: ShardOptions): void {
+    const console = openConsole(false);
+    const code = process.exitCode === EXIT.evaluation ? EXIT.evaluation : EXIT.load;
+    const who = options.shard === undefined ? "The command" : `Part ${options.shard.part}`;
+    const message = `${who} exited with code ${process.exitCode} outside of a search. See its log.`;
+    try {
+      new ShardRun(console, [LOADING], options, null).fail(0, new UserError(code, message));
+    } catch (error) {
+      console.note(`quorate-check: ${errorText(error)}`);
     }
   }
 
