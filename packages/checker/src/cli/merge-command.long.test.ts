@@ -226,3 +226,14 @@ test.each([
   expect((await workplace.check("merge", "ends.json")).code).toBe(expected);
   expect(workplace.read("ends.xml")).toContain('errors="1"');
 });
+
+test("a spec with a syntax error does not hide a part's other mutants", async () => {
+  const own = new Workplace();
+  onTestFinished(() => own.remove());
+  own.write("specs/broken/spec.ts", "const = ;");
+  own.write("specs/broken/mutants.ts", own.read("specs/locks/mutex/mutants.ts"));
+  for (const n of [1, 2]) await own.check("mutants", "--only", "1", "--shard", `${n}/2`, "--results", `${n}.json`);
+  const { stdout, code } = await own.check("merge", "1.json", "2.json");
+  expect(stdout).toMatch(/FAIL .*can't be loaded[^]*ok +mutant 1 of locks/);
+  expect(code).toBe(EXIT.load);
+});

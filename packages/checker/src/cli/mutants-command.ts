@@ -17,7 +17,7 @@ import type { Job, JobResult, MutantChoice } from "../gate/jobs.ts";
 import { Pool } from "../gate/pool.ts";
 import { interruption } from "./interruption.ts";
 import { ShardRun } from "../gate/shard.ts";
-import type { ShardOptions, Verdict } from "../gate/shard.ts";
+import type { ShardOptions, Verdict, Work } from "../gate/shard.ts";
 import { reportSaved, saveTraces } from "./traces.ts";
 
 export interface MutantsOptions extends ShardOptions {
@@ -42,9 +42,9 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
   if (missing !== undefined) throw new UserError(EXIT.load, `There is no mutant ${missing} ${among(word)}.`);
   if (jobs.length === 0)
     throw new UserError(EXIT.load, `There are no ${options.guards === true ? "guards" : "mutants"} ${among(word)}.`);
-  // The results have a hash of all that the specs load. A spec with a fault is reported with its mutants.
-  if (options.results !== undefined) for (const { files } of jobs) await loadSpec(files).catch(() => null);
-  const run = await ShardRun.open(plain, jobs.map(workFor), options);
+  const work: Work[] = [];
+  for (const job of jobs) work.push(options.results === undefined ? workFor(job) : await loadedWorkFor(job));
+  const run = await ShardRun.open(plain, work, options);
   const { console } = run;
   const own = run.indices.map((index) => jobs[index] as Job);
   const codes: ExitCode[] = [];
@@ -63,6 +63,12 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
   const caught = codes.filter((code) => code === EXIT.ok).length;
   console.report(`\n${caught} of ${own.length} mutants caught, each by the property named for it.`);
   return gravest(codes);
+}
+
+/** The results have a hash of all that the specs load. A spec with a fault is reported with its mutants. */
+async function loadedWorkFor(job: Job): Promise<Work> {
+  const spec = await loadSpec(job.files).catch(() => null);
+  return spec === null ? { ...workFor(job), isUnloadable: true } : workFor(job);
 }
 
 /** Separates the ids of `--only` from a spec that follows them: `--only 4 raft/election`. */
