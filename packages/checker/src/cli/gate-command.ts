@@ -28,7 +28,7 @@ import { ShardRun } from "../gate/shard.ts";
 import type { ShardOptions, Verdict, Work } from "../gate/shard.ts";
 import { buildSpec } from "../run-spec.ts";
 import { interruption } from "./interruption.ts";
-import { reportSaved, saveTraces } from "./traces.ts";
+import { reportSaved, saveTraces, shareTraceFolder } from "./traces.ts";
 
 export interface GateOptions extends ShardOptions {
   readonly specs?: string;
@@ -69,6 +69,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
     return { title: name, cost: 0, spec: name, file: specFile, isUnloadable: true };
   });
   const run = await ShardRun.open(plain, [...jobs.map(workFor), ...faults], options);
+  shareTraceFolder(options.shard, run.others);
   const { console } = run;
   const own = run.indices.flatMap((index) => jobs[index] ?? []);
   const codes: ExitCode[] = [];

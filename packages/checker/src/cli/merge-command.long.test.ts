@@ -1,4 +1,5 @@
-import { basename } from "node:path";
+import { cpSync, readdirSync } from "node:fs";
+import { basename, join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
 import { EXIT } from "../exit.ts";
@@ -236,4 +237,25 @@ test("a spec with a syntax error does not hide a part's other mutants", async ()
   const { stdout, code } = await own.check("merge", "1.json", "2.json");
   expect(stdout).toMatch(/FAIL .*can't be loaded[^]*ok +mutant 1 of locks/);
   expect(code).toBe(EXIT.load);
+});
+
+test.each([
+  { words: [], name: "custom-isSmall" },
+  { words: ["run", "a-b", "a/b", "c"], name: "custom-isSmall" },
+  { words: ["mutants", "--show", "--only", "1"], name: "mutant-1-mutualExclusion" },
+])("parts that share a folder keep all traces: $words", async ({ words, name }) => {
+  const own = new Workplace();
+  onTestFinished(() => own.remove());
+  for (const spec of ["a-b", "a/b", "c"]) {
+    if (words[0] === "mutants")
+      cpSync(join(own.folder, "specs/locks/mutex"), join(own.folder, "alike", spec), { recursive: true });
+    else own.write(`alike/${spec}/spec.ts`, own.read("counter.ts").replace("counter < small", "counter < 2"));
+  }
+  for (const shard of ["1/2", "2/2"]) await own.check(...words, "--specs", "alike", "--shard", shard);
+  const traces = readdirSync(join(own.folder, "traces")).filter((file) => file.endsWith(".json"));
+  expect(traces.toSorted()).toEqual([
+    `a-b-${name}.part-1.itf.json`,
+    `a-b-${name}.part-2.itf.json`,
+    `c-${name}.itf.json`,
+  ]);
 });

@@ -18,7 +18,7 @@ import { Pool } from "../gate/pool.ts";
 import { interruption } from "./interruption.ts";
 import { ShardRun } from "../gate/shard.ts";
 import type { ShardOptions, Verdict, Work } from "../gate/shard.ts";
-import { reportSaved, saveTraces } from "./traces.ts";
+import { reportSaved, saveTraces, shareTraceFolder } from "./traces.ts";
 
 export interface MutantsOptions extends ShardOptions {
   readonly specs?: string;
@@ -45,6 +45,7 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
   const work: Work[] = [];
   for (const job of jobs) work.push(options.results === undefined ? workFor(job) : await loadedWorkFor(job));
   const run = await ShardRun.open(plain, work, options);
+  shareTraceFolder(options.shard, run.others);
   const { console } = run;
   const own = run.indices.map((index) => jobs[index] as Job);
   const codes: ExitCode[] = [];

@@ -44,7 +44,7 @@ import type { ShardOptions, Verdict, Work } from "../gate/shard.ts";
 import { continuationLines } from "./continuation.ts";
 import { savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
-import { reportSaved, saveTraces } from "./traces.ts";
+import { reportSaved, saveTraces, shareTraceFolder } from "./traces.ts";
 import { separateWords } from "./words.ts";
 
 export interface RunOptions extends ShardOptions, PictureOptions {
@@ -90,6 +90,7 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   // Opening the run replaces the files of earlier results.
   rejectOptions(plain, options, settings);
   const run = await ShardRun.open(plain, settings.map(workFor), options);
+  shareTraceFolder(options.shard, run.others);
   const { console, indices } = run;
   // Until here Ctrl-C ends the process, also if a spec's module never returns.
   const signal = interruption();
@@ -161,7 +162,7 @@ function rejectOptions(console: Console, options: RunOptions, models: readonly P
 function workFor({ selection, spec: loaded, setting: { model, parameters, expect } }: Planned): Work {
   const { name: spec, specFile: file, manifestFile: expectations } = selection.files;
   const title = titleOf(`${spec}:${model}`, loaded, parameters);
-  return { title, cost: expect?.generated ?? 1, spec, file, expectations };
+  return { title, cost: expect?.generated ?? 1, spec, model, file, expectations };
 }
 
 /** The runs that one word of the command line selects, with `--set` applied. */

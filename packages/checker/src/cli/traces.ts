@@ -2,6 +2,7 @@
 
 import { dirname, isAbsolute, join, relative, resolve, sep } from "node:path";
 import { isPath } from "../catalog/catalog.ts";
+import type { Shard, Work } from "../gate/shard.ts";
 import { keyOf } from "../properties.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 import type { ParameterValues } from "../spec.ts";
@@ -20,6 +21,14 @@ const FOLDER = "traces";
 const taken = new Set<string>();
 
 const placeOf = (file: string): string => resolve(file).toLowerCase();
+
+/** The number of this part, and how the names of other parts' traces begin, in lower case. */
+let sharing: { readonly part: number; readonly prefixes: readonly string[] } = { part: 1, prefixes: [] };
+
+/** Parts may share the folder. From now on, a name that another part could choose too gets the number of this one. */
+export function shareTraceFolder(shard: Shard | undefined, others: readonly Work[]): void {
+  sharing = { part: shard?.part ?? 1, prefixes: others.map((work) => prefixOf(work).toLowerCase()) };
+}
 
 export interface TraceTarget {
   readonly spec: string;
@@ -104,7 +113,21 @@ function freeFile(target: TraceTarget, { name, kind }: Pick<PropertyResult, "nam
   }
 }
 
-function fileName({ spec, model, mutant }: TraceTarget, property: string): string {
-  const parts = [spec.replace(/\.[cm]?[jt]s$/, ""), mutant === undefined ? model : `mutant-${mutant}`, property];
-  return `${parts.map((part) => fileWord(part).replace(/^-+|-+$/g, "")).join("-")}.itf.json`;
+function fileName(target: TraceTarget, property: string): string {
+  const prefix = prefixOf(target);
+  const name = `${prefix}${trimmedWord(property)}`;
+  // If the other prefix is shorter, the other part changes its name.
+  const isShared = sharing.prefixes.some(
+    (other) => other.length >= prefix.length && name.toLowerCase().startsWith(other),
+  );
+  return `${name}${isShared ? `.part-${sharing.part}` : ""}.itf.json`;
+}
+
+function prefixOf({ spec, model = "", mutant }: Pick<Work, "spec" | "model" | "mutant">): string {
+  const parts = [spec.replace(/\.[cm]?[jt]s$/, ""), mutant === undefined ? model : `mutant-${mutant}`];
+  return `${parts.map(trimmedWord).join("-")}-`;
+}
+
+function trimmedWord(name: string): string {
+  return fileWord(name).replace(/^-+|-+$/g, "");
 }

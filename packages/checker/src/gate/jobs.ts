@@ -83,7 +83,8 @@ export function workFor(job: Job): Work {
   const cost = job.type === "model" ? (job.setting.expect?.generated ?? MUTANT_COST) : MUTANT_COST;
   const { name, specFile, manifestFile, mutantsFile } = job.files;
   const expectations = job.type === "model" ? manifestFile : mutantsFile;
-  return { title: jobTitle(job), cost, spec: name, file: specFile, expectations };
+  const named = job.type === "model" ? { model: job.setting.model } : { mutant: job.mutant.id };
+  return { title: jobTitle(job), cost, spec: name, ...named, file: specFile, expectations };
 }
 
 /** The counts that a job's search is expected to have, if they are known. */

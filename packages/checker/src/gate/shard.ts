@@ -45,6 +45,9 @@ export interface Work {
   readonly title: string;
   readonly cost: number;
   readonly spec: string;
+  /** The model's name or the mutant's id, which traces are named by. */
+  readonly model?: string;
+  readonly mutant?: string;
   /** The spec's file. */
   readonly file: string;
   /** The file that says what has to come out, if it exists: the spec's manifest or its mutants. */
@@ -223,6 +226,12 @@ export class ShardRun {
   get of(): string {
     const { part, parts } = this.#shard;
     return parts === 1 ? "" : `part ${part} of ${parts}`;
+  }
+
+  /** The work of all other parts. */
+  get others(): readonly Work[] {
+    const own = new Set(this.indices);
+    return this.#all.filter((_, index) => !own.has(index));
   }
 
   /** Everything reported since the last call belongs to this piece of work. */
