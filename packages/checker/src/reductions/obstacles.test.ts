@@ -8,6 +8,7 @@ import { send, set } from "../testing/scripted.ts";
 const holds = { claim: () => true };
 const COVERED = "covered states";
 const EQUIVALENT = "equivalent local states";
+const DEPENDENT = `immediate restarts, ${COVERED}, unread histories and ${EQUIVALENT}: they need the removal of dead messages`;
 /** Its two local states are equivalent. With it, no run ends. */
 const blinking = {
   "new start": ["on", set("tick")],
@@ -22,7 +23,6 @@ test("without an obstacle, no reduction is off", () => {
 });
 
 test.each<[reason: string, reductions: string[], AutomataOptions]>([
-  ["links keep the order of messages", ["dead messages"], { network: { order: "fifo" } }],
   ["claim is about the ends of runs", [COVERED, EQUIVALENT], { quiescent: holds }],
   [
     "claim is about the ends of runs",
@@ -44,10 +44,20 @@ test.each<[reason: string, reductions: string[], AutomataOptions]>([
   for (const reduction of reductions) expect(on).not.toContain(reduction);
 });
 
+test.each<[reason: string, AutomataOptions]>([
+  ["links keep the order of messages", { network: { order: "fifo" } }],
+  ["claim reads the messages in flight", { always: { claim: (s) => s.messages.length === 0 } }],
+])("if %s, the report also names the reductions that depend on dead messages", (reason, options) => {
+  expect(compared(options)).toMatchObject({ on: [], off: [`dead messages: ${reason}`, DEPENDENT] });
+});
+
 test("if messages may be forged, the report says that dead ones stay", async () => {
   const liar = automata(
     { ada: {}, bob: { "new start": ["new", send("ada", "go")] } },
     { faults: { byzantine: ["bob"] } },
   );
-  expect((await run(liar, { reduce: true })).reduction?.off).toEqual(["dead messages: messages may be forged"]);
+  expect((await run(liar, { reduce: true })).reduction?.off).toEqual([
+    "dead messages: messages may be forged",
+    DEPENDENT,
+  ]);
 });

@@ -15,7 +15,7 @@ import { lastingProperties } from "./lasting-properties.ts";
 import { reasonAgainstPruning } from "./obstacles.ts";
 import { PrunedSystem } from "./pruned-system.ts";
 import { ScoutedSystem } from "./scout.ts";
-import { Shortcuts } from "./shortcuts.ts";
+import { OFF_WITH_DEAD_MESSAGES, Shortcuts } from "./shortcuts.ts";
 
 /** The reductions of a run, for its report: those that were on, and why others were off. */
 export interface ReductionReport {
@@ -122,6 +122,7 @@ export class Reduction {
       on,
       off: [
         ...off,
+        ...(this.#off.length > 0 && this.#system instanceof ClusterSystem ? [OFF_WITH_DEAD_MESSAGES] : []),
         ...(this.#pruned === null ? [] : this.#shortened),
         ...(shortcuts?.off ?? []),
         ...this.#withoutSymmetry,

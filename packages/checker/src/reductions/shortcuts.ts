@@ -13,6 +13,9 @@ const COVERED = "covered states";
 const UNREAD = "unread histories";
 const EQUIVALENT = "equivalent local states";
 
+/** For the report of a cluster whose dead messages have to stay. */
+export const OFF_WITH_DEAD_MESSAGES: string = `${RESTARTS}, ${COVERED}, ${UNREAD} and ${EQUIVALENT}: they need the removal of dead messages`;
+
 export class Shortcuts {
   /** Null if restarts can't be immediate, or no node restarts. */
   restarts: Restarts | null;
