@@ -206,12 +206,12 @@ test("parts of different divisions of the same work are not joined", async () =>
 test.each([
   ["--continue", ["run", "counter.ts"]],
   ["--full", []],
-])("parts with and without %s are not joined", async (flag, words) => {
+])("parts with and without %s are joined with a warning", async (flag, words) => {
   await workplace.check(...words, "--shard", "1/2", "--results", "lax.json");
   await workplace.check(...words, flag, "--shard", "2/2", "--results", "strict.json");
   const { stderr, code } = await workplace.check("merge", "lax.json", "strict.json");
-  expect(stderr).toContain(`strict.json was saved with ${flag}, and lax.json without it`);
-  expect(code).toBe(EXIT.load);
+  expect(stderr).toContain(`only some parts had ${flag}. With it, more may fail in lax.json.`);
+  expect(code).toBe((await workplace.check(...words)).code);
 });
 
 test.each([
@@ -258,4 +258,11 @@ test.each([
     `a-b-${name}.part-2.itf.json`,
     `c-${name}.itf.json`,
   ]);
+});
+
+test("results don't replace a checkpoint", async () => {
+  workplace.write("saved", "hours of work");
+  const { stderr, code } = await workplace.check("run", "counter.ts", "--checkpoint", "saved", "--results", "./saved");
+  expect(stderr).toContain("--results would overwrite ./saved.");
+  expect([code, workplace.read("saved")]).toEqual([EXIT.usage, "hours of work"]);
 });

@@ -95,7 +95,6 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     const why = `${changed.file} and ${one?.file} are of different sources`;
     throw new UserError(EXIT.load, `${why}: run one of these parts again.`);
   }
-  rejectMixedFlags(loaded);
   const results = withoutRepeats(all.flatMap((part) => part.results)).filter(
     ({ index }) => index >= 0 && index < first.size,
   );
@@ -104,6 +103,7 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     console.report("");
     reportMatrix(console, whole);
   }
+  for (const text of mixedFlags(loaded)) console.note(`quorate-check: warning: ${text}`);
   const codes = results.map((result) => result.exitCode);
   const outcomes = results.flatMap((result) => result.outcome ?? []);
   if (junit !== undefined)
@@ -130,16 +130,14 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   return code;
 }
 
-/** @throws UserError if one part has checked less than another */
-function rejectMixedFlags(parts: readonly (ShardResults & { readonly file: string })[]): void {
-  for (const { file, flags = [] } of parts) {
-    for (const flag of flags) {
-      const other = parts.find((part) => part.flags?.includes(flag) === false);
-      if (other === undefined) continue;
-      const why = `${file} was saved with --${flag}, and ${other.file} without it`;
-      throw new UserError(EXIT.load, `${why}: run one of these parts again.`);
-    }
-  }
+/** A warning for each flag that only some parts had. That is allowed: a part may be run again to see more. */
+function mixedFlags(parts: readonly (ShardResults & { readonly file: string })[]): readonly string[] {
+  return [...new Set(parts.flatMap(({ flags = [] }) => flags))].flatMap((flag) => {
+    const without = parts.filter(({ flags }) => flags?.includes(flag) === false).map(({ file }) => file);
+    return without.length === 0
+      ? []
+      : [`only some parts had --${flag}. With it, more may fail in ${without.join(", ")}.`];
+  });
 }
 
 /** One result for each piece of work, in their order. A part that was run again has left several. */

@@ -6,7 +6,7 @@ import { EXIT, UserError } from "../exit.ts";
 /** The flags that name a file to be replaced. */
 const FLAGS = ["trace", "html", "svg", "mermaid", "results", "junit"] as const;
 
-export type OutputFiles = { readonly [Flag in (typeof FLAGS)[number]]?: string };
+export type OutputFiles = { readonly [Flag in (typeof FLAGS)[number] | "checkpoint"]?: string };
 
 const MANIFEST = /(?:^|[./\\])manifest\.json$/;
 /** A recording, or one of its parts. */
@@ -16,14 +16,14 @@ const RECORDING = /\.ndjson(?:\.\d+)?$/;
  * A user who takes `--trace` for a switch gives it the name of a spec.
  *
  * @param words the command's other arguments
- * @throws UserError if the output would replace one of these, a script, a manifest, a recording or a document
+ * @throws UserError if the output would replace one of these, a script, a manifest, a recording, the checkpoint or a document
  */
 export function rejectInputAsOutput(options: OutputFiles, command: string, words: readonly string[]): void {
   const isInput = (file: string): boolean =>
     isScript(file) ||
     MANIFEST.test(file) ||
     (command === "recording" && RECORDING.test(file)) ||
-    words.some((word) => resolve(word) === resolve(file));
+    [...words, options.checkpoint].some((word) => word !== undefined && resolve(word) === resolve(file));
   for (const flag of FLAGS) {
     const file = options[flag];
     if (file === undefined || !hasContent(file) || !(isInput(file) || isDocument(file))) continue;

@@ -74,7 +74,7 @@ export interface ShardResults extends Shard {
   readonly whole: string;
   /** A hash of the specs, of their manifests and mutants, and of all that they import. Earlier versions did not save it. */
   readonly sources?: string;
-  /** The part's flags that all parts must share. Earlier versions did not save them. */
+  /** Those of `STRICT_FLAGS` that the part had. Earlier versions did not save them. */
   readonly flags?: readonly string[];
   /** Set if the part could not load its work. Its only result is that error, and it says nothing about the whole. */
   readonly isUnloaded?: true;
