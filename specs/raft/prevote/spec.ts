@@ -61,6 +61,7 @@ export default spec({
       checkQuorum: given.checkQuorum ? { electionTicks: 1 } : null,
       bytesPerMessageMax: 1_000_000,
       chunkBytesInflightMax: 1_000_000,
+      lagMax: 32,
     };
     const nodes = raftNodes({
       nodes: voters,

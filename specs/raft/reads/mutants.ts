@@ -22,11 +22,11 @@ export default mutants([
     file: reads,
     find: `  const round = leader.round + 1;
   const reads = { waiting: [], confirming: { round, index: state.volatile.commitIndex, reads: waiting } };
-  return andThen(sendHeartbeats(config, withRole(state, { ...leader, round, reads })), (next) =>`,
+  return andThen(sendRound(config, withRole(state, { ...leader, round, reads })), (next) =>`,
     replace: `  const round = 1;
   const progress = leader.progress.map((of) => ({ ...of, round: 0 }));
   const reads = { waiting: [], confirming: { round, index: state.volatile.commitIndex, reads: waiting } };
-  return andThen(sendHeartbeats(config, withRole(state, { ...leader, progress, round, reads })), (next) =>`,
+  return andThen(sendRound(config, withRole(state, { ...leader, progress, round, reads })), (next) =>`,
     parameters: { reads: 2, readAt: "first", writeAt: "second" },
     property: "linearizability",
   },

@@ -25,6 +25,7 @@ const FEATURES = {
   reads: { type: "index" },
   bytesPerMessageMax: 1_000_000,
   chunkBytesInflightMax: 1_000_000,
+  lagMax: 32,
 } as const;
 
 /** The features of the nodes, and when writes reach their disks: `otherwise` if the nodes don't run as members. */

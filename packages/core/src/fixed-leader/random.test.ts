@@ -38,7 +38,10 @@ const clusters: readonly (readonly [string, Case<FixedLeader>])[] = [
   ["three nodes with small limits", three],
   [
     "three nodes that resend late and ping",
-    { subject, members: fixedLeaderMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8, sendsPings: true }) },
+    {
+      subject,
+      members: fixedLeaderMembers(["a", "b", "c"], { ...SMALL, resendAfterHeartbeats: 8, sendsPings: true, lagMax: 2 }),
+    },
   ],
   ["five nodes", { subject, members: fixedLeaderMembers(["a", "b", "c", "d", "e"]) }],
 ];

@@ -1,6 +1,6 @@
 /** The leader's messages to its followers: entries, heartbeats, and snapshots. */
 
-import { afterHeartbeat, askForRound, flow, flowOrAsk, heartbeatFor } from "../leader-log/index.ts";
+import { afterHeartbeat, askForRound, flow, flowOrAsk, heartbeatFor, lagsBehind } from "../leader-log/index.ts";
 import type { Outbox, Sending } from "../leader-log/index.ts";
 import { append } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
@@ -27,18 +27,19 @@ export function appendAsLeader(config: Config, state: FixedLeaderState, entries:
 export function announceCommit(config: Config, state: FixedLeaderState): FixedLeaderStep {
   return sendToEach(state, (leader, progress) => {
     const outbox = outboxFor(config, state, leader, progress.node);
+    if (lagsBehind(config, progress, state.volatile.commitIndex)) return flow(outbox, progress);
     return progress.type === "stream" ? flowOrAsk(outbox, progress) : flow(outbox, progress);
   });
 }
 
-/** Sends something to each follower, so that it acknowledges the round. */
+/** Sends something to each follower that does not lag, so that it acknowledges the round. */
 export function sendRound(config: Config, state: FixedLeaderState): FixedLeaderStep {
   return sendToEach(state, (leader, progress) =>
-    askForRound(config, outboxFor(config, state, leader, progress.node), progress),
+    askForRound(config, outboxFor(config, state, leader, progress.node), progress, leader.round),
   );
 }
 
-/** The same when the heartbeat timer fires. Its answer also shows whether anything was lost. */
+/** The same for all when the heartbeat timer fires. The answers also show whether anything was lost. */
 export function sendTimedHeartbeats(config: Config, state: FixedLeaderState): FixedLeaderStep {
   return sendToEach(state, (leader, progress) => {
     const counted = afterHeartbeat(config, progress, state.durable.snapshot);

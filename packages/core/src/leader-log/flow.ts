@@ -26,13 +26,19 @@ export type FlowOptions = {
    * can state their size in a field `bytes`. With this limit, a transfer begins with few chunks. Unlimited by default.
    */
   readonly chunkBytesInflightMax?: number;
+  /**
+   * A follower lags if it has not answered this many rounds of reads, or messages with entries. It then gets no message for each further
+   * round or commit, since these could fill a slow line. Use the value of `inflightMax`. Unlimited by default.
+   */
+  readonly lagMax?: number;
   /** The maximal number of uncommitted entries at a leader that accepts more, unless there are none. Default: 4096. */
   readonly uncommittedMax?: number;
 };
 
+type WithoutDefault = "chunkBytesInflightMax" | "lagMax";
+
 /** The options with their defaults. */
-export type FlowLimits = Required<Omit<FlowOptions, "chunkBytesInflightMax">> &
-  Pick<FlowOptions, "chunkBytesInflightMax">;
+export type FlowLimits = Required<Omit<FlowOptions, WithoutDefault>> & Pick<FlowOptions, WithoutDefault>;
 
 /** The limits for the chunks of a snapshot that are under way. */
 export type ChunkLimits = Pick<FlowLimits, "chunksInflightMax" | "chunkBytesInflightMax">;
@@ -40,8 +46,11 @@ export type ChunkLimits = Pick<FlowLimits, "chunksInflightMax" | "chunkBytesInfl
 /** @throws RangeError if a limit is not a positive safe integer */
 export function flowLimits(options: FlowOptions): FlowLimits {
   const { entriesPerMessageMax = 256, bytesPerMessageMax = null, inflightMax = 64 } = options;
-  const { chunksInflightMax = 1, chunkBytesInflightMax, uncommittedMax = 4096 } = options;
-  const optional = chunkBytesInflightMax === undefined ? {} : { chunkBytesInflightMax };
+  const { chunksInflightMax = 1, chunkBytesInflightMax, lagMax, uncommittedMax = 4096 } = options;
+  const optional = {
+    ...(chunkBytesInflightMax === undefined ? {} : { chunkBytesInflightMax }),
+    ...(lagMax === undefined ? {} : { lagMax }),
+  };
   const limits = { entriesPerMessageMax, inflightMax, chunksInflightMax, uncommittedMax, ...optional };
   assertPositive(bytesPerMessageMax === null ? limits : { ...limits, bytesPerMessageMax });
   return { ...limits, bytesPerMessageMax };

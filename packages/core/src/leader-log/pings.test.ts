@@ -15,7 +15,7 @@ const stream: Progress = { ...base, type: "stream", sent: [2] };
 const on = { sendsPings: true };
 
 test("a round takes one message, with pings or without", () => {
-  expect([on, {}].map((options) => askForRound(options, outbox, stream).messages)).toEqual([["ping"], ["after 2"]]);
+  expect([on, {}].map((options) => askForRound(options, outbox, stream, 6).messages)).toEqual([["ping"], ["after 2"]]);
 });
 
 test.each([

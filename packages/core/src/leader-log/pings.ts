@@ -7,6 +7,7 @@
  */
 
 import type { EpochEntry, LogSnapshot } from "./epochs.ts";
+import { lagsInRounds } from "./lag.ts";
 import { NUMBER_MAX } from "./possible.ts";
 import type { Behind, Progress } from "./progress.ts";
 import { flowOrAsk } from "./sending.ts";
@@ -34,12 +35,14 @@ export function isPing(message: { readonly type: string; readonly after?: number
   return message.after === NUMBER_MAX;
 }
 
-/** Asks a follower to acknowledge a new round. */
+/** Asks a follower to acknowledge the new `round`, unless it lags. */
 export function askForRound<E extends EpochEntry, M, S extends LogSnapshot>(
   { sendsPings = false }: PingOptions,
   outbox: Outbox<E, M, S>,
   progress: Progress<S>,
+  round: number,
 ): Sending<M, S> {
+  if (lagsInRounds(outbox.limits, progress, round)) return { progress, messages: [] };
   return sendsPings ? { progress, messages: [ping(outbox)] } : flowOrAsk(outbox, progress);
 }
 

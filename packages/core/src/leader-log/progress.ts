@@ -4,6 +4,8 @@ import { lastIndex } from "../log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import { epochAt, lastWithEpochAtMost } from "./epochs.ts";
 import type { CompactedLog, LogSnapshot } from "./epochs.ts";
+import { lagsInEntries } from "./lag.ts";
+import type { LagLimit } from "./lag.ts";
 
 /**
  * The leader's data about one follower.
@@ -58,6 +60,11 @@ export function asSnapshot<S extends LogSnapshot>(progress: ProgressBase, snapsh
 /** The last entry that was sent, answered or not. */
 export function lastSent({ match, sent }: ProgressBase & { readonly sent: readonly number[] }): number {
   return sent.at(-1) ?? match;
+}
+
+/** Whether a follower is not told of this commit: see `lagsInEntries`. */
+export function lagsBehind(limit: LagLimit, progress: Progress, committed: number): boolean {
+  return progress.type === "stream" && lagsInEntries(limit, progress.sent.length, lastSent(progress), committed);
 }
 
 /** The logs agree up to `index`, and these entries are on the follower's disk. An answer may be older than the last one. */

@@ -1,6 +1,6 @@
 /** Linearizable reads without a slot: the leader asks a majority whether any of them has promised a higher ballot. */
 
-import { answerReads } from "../leader-log/index.ts";
+import { answerReads, lagsInRounds } from "../leader-log/index.ts";
 import type { WaitingRead } from "../leader-log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import type { Read } from "../total-order/index.ts";
@@ -45,7 +45,8 @@ export function startRound(config: Config, state: MultiPaxosState): MultiPaxosSt
   const round = leader.round + 1;
   const reads = { waiting: [], confirming: { round, index: delivered, reads: waiting } };
   const progress = leader.progress.map((of) => duringReads(round, of));
-  return andThen(sendHeartbeats(config, withRole(state, { ...leader, reads, progress })), (next) =>
+  const asked = progress.filter((of) => !lagsInRounds(config, of, round)).map(({ node }) => node);
+  return andThen(sendHeartbeats(config, withRole(state, { ...leader, reads, progress }), asked), (next) =>
     confirmReads(config, next),
   );
 }

@@ -1,7 +1,7 @@
 /** The leader's messages to the acceptors: proposals, snapshots and heartbeats. */
 
 import { invariant } from "../assert.ts";
-import { batch, chunksEnd } from "../leader-log/index.ts";
+import { batch, chunksEnd, lagsInEntries } from "../leader-log/index.ts";
 import { lastIndex, slice } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
 import { othersOf } from "./config.ts";
@@ -34,11 +34,15 @@ export function flowToAll(config: Config, state: MultiPaxosState): MultiPaxosSte
   return toEach(state, (leader, progress) => flow(config, state, leader, progress));
 }
 
-/** The same, and tells every acceptor what is chosen, and so who leads. */
+/** The same, and tells every acceptor that does not lag what is chosen, and so who leads. */
 export function announce(config: Config, state: MultiPaxosState): MultiPaxosStep {
   return toEach(state, (leader, progress) => {
     const sending = flow(config, state, leader, progress);
     if (sending.messages.length > 0) return sending;
+    const lags =
+      progress.type === "stream" &&
+      lagsInEntries(config, progress.inflight.length, progress.sent, state.volatile.delivered);
+    if (lags) return sending;
     const news = { type: "learn", chosen: state.volatile.delivered } as const;
     return { ...sending, messages: [send(config, state, progress.node, news, "now")] };
   });

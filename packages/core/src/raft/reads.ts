@@ -9,7 +9,7 @@ import { hasLease, renewLease } from "./lease.ts";
 import { hasCommittedInTerm } from "./log-terms.ts";
 import type { ReadIndex, ReadIndexReply } from "./messages.ts";
 import { progressOf } from "./progress.ts";
-import { sendHeartbeats } from "./replication.ts";
+import { sendRound } from "./replication.ts";
 import { leaderOf, withRole } from "./state.ts";
 import type { Index, RaftConfig, RaftState, RaftStep, WaitingRead } from "./types.ts";
 
@@ -51,7 +51,7 @@ export function startRound(config: RaftConfig, state: RaftState): RaftStep {
   if (!hasCommittedInTerm(state)) return unchanged(state);
   const round = leader.round + 1;
   const reads = { waiting: [], confirming: { round, index: state.volatile.commitIndex, reads: waiting } };
-  return andThen(sendHeartbeats(config, withRole(state, { ...leader, round, reads })), (next) =>
+  return andThen(sendRound(config, withRole(state, { ...leader, round, reads })), (next) =>
     acknowledgeRound(config, next),
   );
 }

@@ -1,6 +1,6 @@
 /** Log replication, the leader's side: the paper, section 5.3; Figure 2, "Leaders". */
 
-import { batch } from "../leader-log/index.ts";
+import { batch, lagsInEntries, lagsInRounds } from "../leader-log/index.ts";
 import { append, lastIndex } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
 import { resendAfter } from "./config.ts";
@@ -41,11 +41,13 @@ export function sendEntries(config: RaftConfig, state: RaftState): RaftStep {
   return sendToEach(state, (leader, progress) => sendNext(config, state, leader, progress));
 }
 
-/** Sends the commit index to every follower at once, with entries or without. Probed followers learn it later. */
+/** Sends the commit index to every follower at once, with entries or without. Probed and lagging followers learn it later. */
 export function announceCommit(config: RaftConfig, state: RaftState): RaftStep {
   return sendToEach(state, (leader, progress) => {
     const sending = sendNext(config, state, leader, progress);
     if (sending.messages.length > 0 || progress.type !== "replicate") return sending;
+    const lags = lagsInEntries(config, progress.inflight.length, progress.next - 1, state.volatile.commitIndex);
+    if (lags) return sending;
     return { progress, messages: [emptyMessage(config, state, leader, progress)] };
   });
 }
@@ -54,6 +56,14 @@ export function announceCommit(config: RaftConfig, state: RaftState): RaftStep {
 export function sendHeartbeats(config: RaftConfig, state: RaftState): RaftStep {
   return sendToEach(state, (leader, progress) => {
     return { progress, messages: [emptyMessage(config, state, leader, progress)] };
+  });
+}
+
+/** The same for a round that has just begun. Lagging followers are left out, since a quorum has done without them. */
+export function sendRound(config: RaftConfig, state: RaftState): RaftStep {
+  return sendToEach(state, (leader, progress) => {
+    const lags = lagsInRounds(config, progress, leader.round);
+    return { progress, messages: lags ? [] : [emptyMessage(config, state, leader, progress)] };
   });
 }
 

@@ -1,9 +1,8 @@
 /** The primary's messages to the backups in normal operation, section 4.1. */
 
-import { batch } from "../leader-log/index.ts";
+import { batch, lagsInEntries, lagsInRounds } from "../leader-log/index.ts";
 import { lastIndex } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
-import { othersOf } from "./config.ts";
 import { leaderOf, send, unchanged, withRole } from "./effects.ts";
 import type { Commit } from "./messages.ts";
 import { withLostParts } from "./parts.ts";
@@ -23,10 +22,12 @@ export function flowToAll(config: Config, state: VrState): VrStep {
   return toEach(state, (progress) => flow(config, state, progress));
 }
 
-/** The same, and tells those for which there is nothing new what is committed. */
+/** The same, and tells those for which there is nothing new what is committed, unless they lag. */
 export function announce(config: Config, state: VrState): VrStep {
   return toEach(state, (progress) => {
     const sending = flow(config, state, progress);
+    const lags = lagsInEntries(config, progress.inflight.length, progress.sent, state.volatile.commitNumber);
+    if (lags) return sending;
     return sending.messages.length > 0
       ? sending
       : { ...sending, messages: [commitMessage(config, state, progress.node)] };
@@ -86,9 +87,10 @@ export function sendRound(config: Config, state: VrState, isHeartbeat: boolean):
   if (primary === null) return unchanged(state);
   const round = primary.round + 1;
   const next = withRole(state, { ...primary, round });
+  const asked = primary.progress.filter((of) => isHeartbeat || !lagsInRounds(config, of, round));
   return {
     state: next,
-    effects: othersOf(config).map((node) => commitMessage(config, next, node, { round, isHeartbeat })),
+    effects: asked.map(({ node }) => commitMessage(config, next, node, { round, isHeartbeat })),
   };
 }
 

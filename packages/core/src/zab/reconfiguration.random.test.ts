@@ -20,6 +20,7 @@ const first = names.slice(0, 3);
 const SMALL = {
   entriesPerMessageMax: 3,
   inflightMax: 3,
+  lagMax: 2,
   uncommittedMax: 15,
   silentHeartbeats: 4,
   chunksInflightMax: 2,

@@ -1,6 +1,6 @@
 /** The leader's messages to the nodes that have accepted its epoch. */
 
-import { askForRound, flow, flowOrAsk, heartbeatFor } from "../leader-log/index.ts";
+import { askForRound, flow, flowOrAsk, heartbeatFor, lagsBehind } from "../leader-log/index.ts";
 import type { Outbox, Sending } from "../leader-log/index.ts";
 import { lastIndex } from "../log/index.ts";
 import type { NodeId, Send } from "../protocol.ts";
@@ -14,21 +14,22 @@ export function proposeAll(config: Config, state: ZabState, entries: readonly En
   return sendToEach(appended, (leader, progress) => flow(outboxFor(config, appended, leader, progress.node), progress));
 }
 
-/** COMMIT: tells `nodes` what is committed. */
+/** COMMIT: tells `nodes` what is committed, unless they lag. */
 export function announceCommit(config: Config, state: ZabState, nodes: readonly NodeId[]): ZabStep {
   const commit = { type: "commit", index: state.volatile.commitIndex } as const;
-  const others = nodes.filter((node) => node !== config.self);
+  const lagging = leaderOf(state)?.progress.filter((of) => lagsBehind(config, of, commit.index)) ?? [];
+  const others = nodes.filter((node) => node !== config.self && !lagging.some((of) => of.node === node));
   return { state, effects: others.map((node) => send(config, state, node, commit, "now")) };
 }
 
-/** Sends something to each follower, so that it acknowledges the round. */
+/** Sends something to each follower that does not lag, so that it acknowledges the round. */
 export function sendRound(config: Config, state: ZabState): ZabStep {
   return sendToEach(state, (leader, progress) =>
-    askForRound(config, outboxFor(config, state, leader, progress.node), progress),
+    askForRound(config, outboxFor(config, state, leader, progress.node), progress, leader.round),
   );
 }
 
-/** The same when the heartbeat timer fires. Its answer also shows whether anything was lost. */
+/** The same for all when the heartbeat timer fires. The answers also show whether anything was lost. */
 export function sendHeartbeats(config: Config, state: ZabState): ZabStep {
   return sendToEach(state, (leader, progress) =>
     heartbeatFor(config, outboxFor(config, state, leader, progress.node), progress, leader.round),

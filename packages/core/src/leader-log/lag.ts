@@ -1,0 +1,30 @@
+/**
+ * A leader sends a short message for each commit and each round of reads, at the pace of its fastest quorum. These could fill the slow
+ * line of another follower. With `lagMax`, a follower that lags is left out. To the protocol, these are lost messages.
+ */
+
+import type { FlowOptions } from "./flow.ts";
+
+export type LagLimit = Pick<FlowOptions, "lagMax">;
+
+/** Whether a follower is left out of the leader's new `round`. It hears of that with the next heartbeat. */
+export function lagsInRounds(
+  { lagMax = Infinity }: LagLimit,
+  follower: { readonly round: number },
+  round: number,
+): boolean {
+  return round - follower.round > lagMax;
+}
+
+/**
+ * Whether a follower is not told of a commit, if entries up to the index `sent` went to it, and so many messages with them are
+ * `unanswered`. It hears of the commit with its next entries.
+ */
+export function lagsInEntries(
+  { lagMax = Infinity }: LagLimit,
+  unanswered: number,
+  sent: number,
+  committed: number,
+): boolean {
+  return unanswered >= lagMax && sent < committed;
+}
