@@ -44,6 +44,7 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, SHORT_MESSAGE_BYTES),
       ...UNDER_WAY,
+      lagMax: UNDER_WAY.inflightMax,
       uncommittedMax: 16_384,
       // A follower answers the next heartbeat after a loss, so a missing answer is only slow.
       resendAfterHeartbeats: 64,

@@ -62,6 +62,7 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: setup.bytesPerMessageMax,
       ...UNDER_WAY,
+      lagMax: UNDER_WAY.inflightMax,
       uncommittedMax: 16_384,
       // The transport reports lost messages, so missing answers are only slow.
       resendAfterHeartbeats: 64,

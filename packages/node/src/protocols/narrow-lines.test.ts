@@ -30,19 +30,40 @@ function testLines<S extends Signature>(runnable: Runnable<S>): void {
     return { members, leader, others, narrow };
   }
 
-  async function sendingSnapshot(seed: number, chunks: readonly string[]) {
-    const { members, leader, others, narrow } = await started({ roundTripMs: 300, size: 3, seed });
+  async function sendingSnapshot(seed: number, chunks: readonly string[], size = 3) {
+    const { members, leader, others, narrow } = await started({ roundTripMs: 300, size, seed });
     const [behind, third] = others;
     members.isCut = (...ends) => ends.includes(behind);
     members.request(leader, { type: "broadcast", commands: values(10, 1) });
     await members.wait(10_000);
     const index = members.view(leader).commitIndex;
-    for (const id of [leader, third]) members.request(id, { type: "compact", index, chunks });
+    for (const id of [leader, ...others.slice(1)]) members.request(id, { type: "compact", index, chunks });
     narrow();
     const hasCaughtUp = () => members.view(behind).commitIndex >= index;
     expect(hasCaughtUp()).toBe(false);
     return { members, behind, third, hasCaughtUp };
   }
+
+  test.each(["read", "broadcast"] as const)(
+    `${runnable.name}: a member that lags gets no message for each %s`,
+    async (type) => {
+      const {
+        members,
+        leader,
+        others: [slow],
+      } = await started({ roundTripMs: 0, size: 3, seed: 1 });
+      const { commitIndex } = members.view(leader);
+      members.lines.far = { member: slow, delayMs: 400 };
+      const before = members.sentTo(slow);
+      for (let id = 0; id < 500; id++) {
+        members.request(leader, type === "read" ? { type, id } : { type, commands: [id] });
+        await members.wait(1);
+      }
+      expect(members.sentTo(slow) - before).toBeLessThan(100);
+      await members.wait(2_000);
+      expect(members.view(slow).commitIndex).toBe(commitIndex + (type === "read" ? 0 : 500));
+    },
+  );
 
   describe.each(SEEDS)(`${runnable.name} with seed %i`, (seed) => {
     test.runIf(runnable.failover === null).each([
@@ -65,14 +86,22 @@ function testLines<S extends Signature>(runnable: Runnable<S>): void {
       await members.until("it has caught up", allowedMs(10 * MB), hasCaughtUp);
     });
 
-    test("a member gets a snapshot although its lines stall for 3 s again and again", async () => {
-      const { members, behind, hasCaughtUp } = await sendingSnapshot(seed, values(200, MB / 10));
-      for (let ms = 0; ms < allowedMs(20 * MB) && !hasCaughtUp(); ms += 23_000) {
-        await members.wait(20_000);
-        await members.stall(behind, 3_000);
-      }
-      expect(hasCaughtUp()).toBe(true);
-    });
+    // With Zab, a member has to drop its chunks before it can answer its neighbour's vote.
+    test.each(runnable.name === "zab" ? [1] : [1, 2])(
+      "a member gets a snapshot although its site of %i is cut off for 3 s again and again",
+      async (count) => {
+        const { members, behind, third, hasCaughtUp } = await sendingSnapshot(
+          seed,
+          values(200, MB / 10),
+          2 * count + 1,
+        );
+        for (let ms = 0; ms < allowedMs(20 * MB) && !hasCaughtUp(); ms += 23_000) {
+          await members.wait(20_000);
+          await members.stall([behind, third].slice(0, count), 3_000);
+        }
+        expect(hasCaughtUp()).toBe(true);
+      },
+    );
   });
 }
 

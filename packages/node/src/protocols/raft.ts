@@ -37,6 +37,7 @@ export const raftRunnable: Runnable<Raft> = {
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, SHORT_MESSAGE_BYTES),
       ...UNDER_WAY,
+      lagMax: UNDER_WAY.inflightMax,
       uncommittedMax: 16_384,
       // The transport reports lost messages, so missing answers are only slow.
       resendAfterHeartbeats: 64,
@@ -95,6 +96,7 @@ export const raftRunnable: Runnable<Raft> = {
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),
   dropsChunks: (timer, { volatile: { role } }) =>
     timer === "election" && role.type === "follower" && role.incoming !== null,
+  votesBeforeTimer: true,
   withChunk: (message, of) => (message.type === "installSnapshot" ? { ...message, data: of(message.data) } : message),
 
   restored(chunks, term) {

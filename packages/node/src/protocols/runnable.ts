@@ -85,6 +85,8 @@ export type Runnable<S extends Signature> = {
   timers(setup: ProtocolSetup): TimerLengths<S["timer"]>;
   /** Whether this timer would now drop the received part of a snapshot: see `server/stalled-snapshot.ts`. */
   readonly dropsChunks?: (timer: S["timer"], state: State<S>) => boolean;
+  /** Whether a member that misses its leader helps to elect another one even before that timer has fired. */
+  readonly votesBeforeTimer?: boolean;
   /**
    * The timer with which a member waits for a leader after its start, before it asks the others for an election. Missing if the
    * protocol does not wait.

@@ -59,6 +59,7 @@ export const viewstampedReplicationRunnable: Runnable<ViewstampedReplication> = 
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: setup.bytesPerMessageMax,
       ...UNDER_WAY,
+      lagMax: UNDER_WAY.inflightMax,
       partsInflightMax: PARTS_UNDER_WAY,
       uncommittedMax: 16_384,
       // The transport reports lost messages, so missing operations are only slow.

@@ -53,6 +53,7 @@ export const zabRunnable: Runnable<Zab> = {
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: Math.min(setup.bytesPerMessageMax, SHORT_MESSAGE_BYTES),
       ...UNDER_WAY,
+      lagMax: UNDER_WAY.inflightMax,
       uncommittedMax: 16_384,
       // A follower answers the next heartbeat after a loss, so a missing answer is only slow.
       resendAfterHeartbeats: 64,

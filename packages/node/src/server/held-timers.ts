@@ -30,9 +30,9 @@ export class HeldTimers<S extends Signature> {
   }
 
   /** Called for each message of another member. */
-  onHeard(from: NodeId): void {
+  onHeard(from: NodeId, leader: NodeId | null): void {
     this.ballots?.onHeard(from);
-    this.#snapshot.onHeard();
+    this.#snapshot.onHeard(from === leader);
   }
 
   /** Called when a timer is due. Returns whether it should begin again instead of firing. */

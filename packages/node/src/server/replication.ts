@@ -289,7 +289,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   receive(from: NodeId, message: Plain): boolean {
-    this.#held.onHeard(from);
+    this.#held.onHeard(from, this.#view.leader);
     return this.#inbox.receive(from, message);
   }
 

@@ -16,7 +16,7 @@ test.each([
     setup: { heartbeatMs: 100, electionMs: 1_000 },
     clock,
   });
-  stalled.onHeard();
+  stalled.onHeard(false);
   clock.advance(silentMs);
   expect(stalled.holds(timer, { durable: null, volatile: null })).toBe(isHeld);
 });

@@ -1,7 +1,7 @@
 /**
  * Keeps the received part of a snapshot over a short break of the line. Some protocols drop it when they miss their leader, so a transfer
  * that takes longer than from one break to the next would never end. A member that is cut off can't help to elect another leader either.
- * So its timer begins again as long as no message arrives.
+ * So its timer begins again as long as no message arrives, or none from the leader if it can vote in that time.
  *
  * To the protocol, this is a timer that fires late.
  */
@@ -14,7 +14,7 @@ import type { Clock } from "../shell/clock.ts";
 export const BREAK_TIMES = 30;
 
 export type StalledSnapshotOptions<S extends Signature> = {
-  readonly runnable: Pick<Runnable<S>, "dropsChunks">;
+  readonly runnable: Pick<Runnable<S>, "dropsChunks" | "votesBeforeTimer">;
   readonly setup: Pick<ProtocolSetup, "heartbeatMs" | "electionMs">;
   readonly clock: Pick<Clock, "now">;
 };
@@ -27,9 +27,10 @@ export class StalledSnapshot<S extends Signature> {
     this.#options = options;
   }
 
-  /** Called for each message of another member. */
-  onHeard(): void {
-    this.#heardAt = this.#options.clock.now();
+  /** Called for each message of another member. One that asks for a vote may just be cut off together with this one. */
+  onHeard(isLeader: boolean): void {
+    const { runnable, clock } = this.#options;
+    if (isLeader || runnable.votesBeforeTimer !== true) this.#heardAt = clock.now();
   }
 
   /** Called when a timer is due. Returns whether it should begin again instead of firing. */

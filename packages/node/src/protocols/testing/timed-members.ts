@@ -39,8 +39,9 @@ export class TimedMembers<S extends Signature> {
   readonly #clock = new FakeClock();
   readonly lines: FakeLines = new FakeLines(this.#clock);
   readonly #members = new Map<NodeId, Member<S>>();
+  readonly #sent = new Map<NodeId, number>();
   #random: number;
-  #stalled: { readonly id: NodeId; readonly arrivals: (() => void)[] } | null = null;
+  #stalled: { readonly site: readonly NodeId[]; readonly arrivals: (() => void)[] } | null = null;
 
   constructor(runnable: Runnable<S>, options: TimedOptions) {
     this.#runnable = runnable;
@@ -85,6 +86,11 @@ export class TimedMembers<S extends Signature> {
     return this.#runnable.view(member.config, member.state);
   }
 
+  /** The number of messages to a member so far. */
+  sentTo(id: NodeId): number {
+    return this.#sent.get(id) ?? 0;
+  }
+
   async wait(ms: number): Promise<void> {
     for (let left = ms; left > 0; left -= LOOK_MS) {
       this.#clock.advance(Math.min(left, LOOK_MS));
@@ -92,10 +98,10 @@ export class TimedMembers<S extends Signature> {
     }
   }
 
-  /** For a while no message from or to this member arrives. None is lost. */
-  async stall(id: NodeId, ms: number): Promise<void> {
+  /** For a while no message between these members and the others arrives. None is lost. */
+  async stall(site: readonly NodeId[], ms: number): Promise<void> {
     const arrivals: (() => void)[] = [];
-    this.#stalled = { id, arrivals };
+    this.#stalled = { site, arrivals };
     await this.wait(ms);
     this.#stalled = null;
     for (const arrive of arrivals) arrive();
@@ -150,9 +156,12 @@ export class TimedMembers<S extends Signature> {
 
   #send(from: NodeId, to: NodeId, message: S["message"]): void {
     const runnable = this.#runnable;
+    this.#sent.set(to, this.sentTo(to) + 1);
     const arrive = (): void => {
-      if (this.#stalled?.id === from || this.#stalled?.id === to) return void this.#stalled.arrivals.push(arrive);
-      this.#members.get(to)?.held.onHeard(from);
+      const stalled = this.#stalled;
+      if (stalled !== null && stalled.site.includes(from) !== stalled.site.includes(to))
+        return void stalled.arrivals.push(arrive);
+      this.#members.get(to)?.held.onHeard(from, this.view(to).leader);
       this.#give(to, { type: "receive", from, message });
     };
     if (to === from) return void this.#after(0, arrive);
