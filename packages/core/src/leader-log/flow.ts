@@ -27,8 +27,8 @@ export type FlowOptions = {
    */
   readonly chunkBytesInflightMax?: number;
   /**
-   * A follower lags if it has not answered this many rounds of reads, or messages with entries. It then gets no message for each further
-   * round or commit, since these could fill a slow line. Use the value of `inflightMax`. Unlimited by default.
+   * A follower lags if its answers are this many rounds of reads behind, or messages with entries. It then gets only few of the messages
+   * for rounds and commits, since these could fill a slow line. Use the value of `inflightMax`. Unlimited by default.
    */
   readonly lagMax?: number;
   /** The maximal number of uncommitted entries at a leader that accepts more, unless there are none. Default: 4096. */

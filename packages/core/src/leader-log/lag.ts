@@ -7,13 +7,16 @@ import type { FlowOptions } from "./flow.ts";
 
 export type LagLimit = Pick<FlowOptions, "lagMax">;
 
-/** Whether a follower is left out of the leader's new `round`. It hears of that with the next heartbeat. */
+/**
+ * Whether a follower is left out of the leader's new `round`, until the next heartbeat. That is so for `lagMax` rounds in a row at most,
+ * so one that has only paused is soon asked in each round again.
+ */
 export function lagsInRounds(
   { lagMax = Infinity }: LagLimit,
   follower: { readonly round: number },
   round: number,
 ): boolean {
-  return round - follower.round > lagMax;
+  return round - follower.round > lagMax && round % (lagMax + 1) !== 0;
 }
 
 /**

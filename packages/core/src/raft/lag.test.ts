@@ -33,11 +33,16 @@ function sentToC(options: { lagMax?: number }, inputs: readonly RaftInput[]) {
 }
 
 test.each([
-  { options: {}, rounds: [1, 2, 3, 4, 4, 5] },
-  { options: { lagMax: 2 }, rounds: [1, 2, 4, 5] },
+  { options: {}, rounds: [1, 2, 3, 4, 5, 6, 7, 7, 8] },
+  { options: { lagMax: 2 }, rounds: [1, 2, 3, 6, 7, 8] },
 ])("with $options, a follower that only answers the heartbeat gets the rounds $rounds", ({ options, rounds }) => {
   const read = (id: number) => [request({ type: "read", id }), from(b, 1, matchedTo(1, id))];
-  const inputs = [...[1, 2, 3, 4].flatMap(read), timeout("heartbeat"), from(c, 1, matchedTo(1, 4)), ...read(5)];
+  const inputs = [
+    ...[1, 2, 3, 4, 5, 6, 7].flatMap(read),
+    timeout("heartbeat"),
+    from(c, 1, matchedTo(1, 7)),
+    ...read(8),
+  ];
   expect(sentToC(options, inputs).map(({ round }) => round)).toEqual(rounds);
 });
 

@@ -94,8 +94,9 @@ export const raftRunnable: Runnable<Raft> = {
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),
+  // A follower that has got the entries after all needs no chunks, and may be the only one that can be elected.
   dropsChunks: (timer, { volatile: { role } }) =>
-    timer === "election" && role.type === "follower" && role.incoming !== null,
+    timer === "election" && role.type === "follower" && role.incoming !== null && role.incoming.index > role.verified,
   votesBeforeTimer: true,
   withChunk: (message, of) => (message.type === "installSnapshot" ? { ...message, data: of(message.data) } : message),
 

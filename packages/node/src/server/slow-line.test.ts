@@ -73,6 +73,23 @@ for (const protocol of protocols.values()) {
       });
     });
 
+    test.skipIf(runnable.acceptsAnywhere)(
+      `with ${runnable.name}, a distant member's read does not wait for the one before`,
+      async () => {
+        const trio = new Trio(runnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
+        onTestFinished(() => trio.stop());
+        const [, follower] = await trio.led();
+        await trio.pass(1_000);
+        trio.lines.far = { member: trio.idOf(follower), delayMs: 200 };
+        const answered = vi.fn();
+        for (const ms of [100, 500]) {
+          follower.linearize().then(answered, () => undefined);
+          await trio.pass(ms);
+        }
+        expect(answered).toHaveBeenCalledTimes(2);
+      },
+    );
+
     test.runIf(runnable.failover === null)(
       `with ${runnable.name}, members with a fast line don't wait for the slow messages of a lost leader`,
       async () => {

@@ -1,7 +1,7 @@
 /**
  * Keeps the received part of a snapshot over a short break of the line. Some protocols drop it when they miss their leader, so a transfer
  * that takes longer than from one break to the next would never end. A member that is cut off can't help to elect another leader either.
- * So its timer begins again as long as no message arrives, or none from the leader if it can vote in that time.
+ * So its timer begins again as long as no message arrives. If the member can vote while it waits, only the leader's messages count.
  *
  * To the protocol, this is a timer that fires late.
  */
