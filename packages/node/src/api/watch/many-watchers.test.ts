@@ -190,7 +190,8 @@ test("a delivery ends early for ranges that have over a million events together"
   client.isSlow = true;
   rig.backend.apply(Array.from({ length: 510 }, () => put("a", "")));
   while (rig.hub.isDelivering) await turn();
-  expect(client.responses[0]).toMatchObject({ header: { revision: 1 + 1_000_000 / WATCHERS } });
+  // One response fills the stream, and the others its reserve.
+  expect(client.responses).toMatchObject(Array(18).fill({ header: { revision: 1 + 1_000_000 / WATCHERS } }));
   expect(rig.hub.figures.slow).toBe(WATCHERS);
 });
 
