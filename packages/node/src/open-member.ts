@@ -30,8 +30,10 @@ const PENDING_MAX = 20_000;
 const ENCODED_PAGES = "encodedPages";
 /** A member with this feature finishes a compaction that it finds unfinished in a snapshot. */
 const UNFINISHED_COMPACTIONS = "unfinishedCompactions";
+/** A member with this feature reads a snapshot whose history has segments. */
+const SEGMENTS = "segments";
 
-export const FEATURES: readonly string[] = [ENCODED_PAGES, UNFINISHED_COMPACTIONS, LEASE_LOTS];
+export const FEATURES: readonly string[] = [ENCODED_PAGES, UNFINISHED_COMPACTIONS, LEASE_LOTS, SEGMENTS];
 
 /** The share of a snapshot's commands that stay in the log, for members that lack a few. */
 const KEPT_SHARE = 0.05;
@@ -102,6 +104,7 @@ export function openMember<S extends Signature>(
         },
         readsEncodedPages: (of) => peers.hasFeature(of, ENCODED_PAGES),
         finishesCompactions: (of) => peers.hadFeature(of, UNFINISHED_COMPACTIONS),
+        readsSegments: (of) => peers.hadFeature(of, SEGMENTS),
         lines: peers,
         forward,
         requestTimeoutMs,

@@ -15,6 +15,8 @@ afterEach(async () => {
 test.each([
   ["raft-3", "raft"],
   ["raft-4", "raft"],
+  ["raft-4-layout-4", "raft"],
+  ["raft-4-layout-5", "raft"],
   ["zab-1", "zab"],
 ])("%s, left by a member that was killed", async (format, protocol) => {
   const released = readReleased(join(import.meta.dirname, `testing/released/${format}.json`));

@@ -38,7 +38,7 @@ function unpackRelease(): string | null {
   return folder;
 }
 
-const status = z.object({ header: z.object({ member_id: z.string() }), leader: z.string() });
+const status = z.object({ header: z.object({ member_id: z.string(), revision: z.string() }), leader: z.string() });
 
 class Member {
   readonly name: string;
@@ -89,8 +89,8 @@ class Member {
   }
 
   /** All keys of this member, with their values and revisions. */
-  async data(): Promise<unknown> {
-    const all = { key: Buffer.from([0]), range_end: Buffer.from([0]), serializable: true };
+  async data(revision = "0"): Promise<unknown> {
+    const all = { key: Buffer.from([0]), range_end: Buffer.from([0]), revision, serializable: true };
     const answer = await this.#call("KV", "Range", all);
     return answer === null ? null : { kvs: Reflect.get(answer, "kvs"), count: Reflect.get(answer, "count") };
   }
@@ -162,5 +162,14 @@ test("members of the released version and of this one work together, and send ea
   }
   await b.write(0, 200, "d");
   await agree(3_000);
+
+  // Now that all can read them, the versions that are replaced go into segments, and these into a snapshot.
+  const { revision } = (await a.status())?.header ?? expect.unreachable();
+  const before = await a.data();
+  await c.stop();
+  await a.write(0, 2_000, "e");
+  await c.start(ROOT);
+  await agree(3_000);
+  expect(await c.data(revision)).toEqual(before);
   for (const { client } of members) client.close();
 });

@@ -36,6 +36,8 @@ export type ReplicationOptions<S extends Signature> = {
   readonly readsEncodedPages: (of: NodeId) => boolean;
   /** Whether that member is known to finish the compaction in a snapshot. Earlier versions would keep what it has hidden. */
   readonly finishesCompactions: (of: NodeId) => boolean;
+  /** Whether that member is known to read a snapshot whose history has segments. */
+  readonly readsSegments: (of: NodeId) => boolean;
   readonly lines: Lines;
   readonly forward: (
     leader: NodeId,

@@ -41,6 +41,7 @@ import { addressed, commandIn } from "./command-origin.ts";
 import type { AddressedMachine } from "./command-origin.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
+import { segmenterOf } from "./segmenting.ts";
 import { CommittedMembers } from "./committed-members.ts";
 import { HeldTimers } from "./held-timers.ts";
 import { Inbox } from "./inbox.ts";
@@ -152,6 +153,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       listener.onApplyFailed(index, command, error);
     });
     const found = this.#found(durable);
+    const segmenter = segmenterOf(options, () => this.#view);
     this.#applier = new Applier({
       machine: addressed(withSlowApplyWarning(applying, now, options.spans, onSlowApply)),
       replica: found,
@@ -163,7 +165,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       },
       tidy: (state) => {
         const { changedBytes } = storage;
-        const store = this.#sweeper.step(state.machine);
+        const store = segmenter.step(state.machine) ?? this.#sweeper.step(state.machine);
         if (store === null) return null;
         const archived = archivedBetween(state.machine, store);
         this.#saver.onSwept(changesBetween(state.machine, store), archived, storage.changedBytes - changedBytes);

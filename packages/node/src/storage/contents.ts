@@ -15,13 +15,15 @@ import type { PageHead, RecordName } from "./record.ts";
 import type { Cell } from "./tree-walk.ts";
 
 /** The version of a directory's layout, stored in `Marker`. */
-export const STORE_VERSION = 4;
+export const STORE_VERSION = 5;
 /** This version had no journals, and is otherwise the same. */
 const WITHOUT_JOURNALS = 1;
 /** This version had no pages. The programs that wrote it check this number first, and refuse a later one with advice. */
 const WITHOUT_PAGES = 2;
 /** In this version each list had its own chunks, except for pages. */
 const WITHOUT_SHARED_CHUNKS = 3;
+/** This version had the same records, but the store's history in them had no segments. */
+const WITHOUT_SEGMENTS = 4;
 
 /**
  * The formats of protocols that deliver commands before they write them to the log, since their consensus remembers them anyway. A
@@ -238,7 +240,7 @@ function take(directory: string, records: Records, name: RecordName, value: Plai
 
 /** The marker has the lowest key, so other records of an unknown version are never read. */
 function demandVersion(directory: string, found: number): void {
-  if ([WITHOUT_JOURNALS, WITHOUT_PAGES, WITHOUT_SHARED_CHUNKS, STORE_VERSION].includes(found)) return;
+  if ([WITHOUT_JOURNALS, WITHOUT_PAGES, WITHOUT_SHARED_CHUNKS, WITHOUT_SEGMENTS, STORE_VERSION].includes(found)) return;
   const mend = `Run the version of quorate that wrote it; or ${REPLACING_ANY}.`;
   const message = `${directory} has the layout version ${found}, but this version reads ${WITHOUT_JOURNALS} to ${STORE_VERSION}. ${mend}`;
   throw new StorageError("otherVersion", message);

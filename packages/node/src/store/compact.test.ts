@@ -53,7 +53,8 @@ test.each([2, 3])("a key that the first change put and deleted goes from a snaps
 const KEYS = 10 * SLICE_KEYS;
 
 test.each([
-  ["new keys", after(...Array.from({ length: KEYS }, (_, at) => put(`${at}`, "v")))],
+  // Without any past version, nothing would be gone through.
+  ["new keys", after(put("0", "v"), ...Array.from({ length: KEYS }, (_, at) => put(`${at}`, "v")))],
   ["versions of a key", after(...Array.from({ length: KEYS }, () => put("one", "v")))],
 ])("many %s are gone through in many steps", (_what, before) => {
   const sweeper = new Sweeper();

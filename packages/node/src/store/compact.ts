@@ -6,10 +6,12 @@
 import { withStep } from "./deletions.ts";
 import { FirstOf } from "./first-of.ts";
 import { byRevision, byVersion } from "./orders.ts";
-import type { ChangeKey, VersionKey } from "./orders.ts";
+import type { ChangeKey, VersionKey, Versions } from "./orders.ts";
+import { oldestOf, withOldest, withoutEnded } from "./segments/segments.ts";
 import { Pace, SLICE_KEYS } from "./slices.ts";
-import { done, failed } from "./state.ts";
+import { done, failed, pastSizeOf } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
+import { EMPTY } from "./tree/node.ts";
 import { bytesOfLeaves, entriesFrom, rank } from "./tree/read.ts";
 import { removeAll } from "./tree/remove-all.ts";
 import { dropBefore } from "./tree/write.ts";
@@ -77,22 +79,56 @@ export function sweptOf(state: StoreState): StoreState {
 /** Yields the changed state, and receives the present one. */
 type Sweep<T = StoreState> = Generator<StoreState, T, StoreState>;
 
+/** A tree of the state from which hidden versions are removed. */
+type Place = {
+  readonly treeIn: (state: StoreState) => Versions;
+  readonly without: (state: StoreState, hidden: readonly VersionKey[]) => StoreState;
+};
+
+const HISTORY: Place = {
+  treeIn: ({ history }) => history,
+  without: (state, hidden) => ({ ...state, history: removeAll(byVersion, state.history, hidden) }),
+};
+
+/** It stays the oldest if it is closed between two steps. */
+const OLDEST_SEGMENT: Place = {
+  treeIn: ({ segments }) => (segments === null ? EMPTY : oldestOf(segments)),
+  without: (state, hidden) => {
+    const { segments } = state;
+    return { ...state, segments: segments && withOldest(segments, removeAll(byVersion, oldestOf(segments), hidden)) };
+  },
+};
+
+/** The versions to remove are those that ended after `swept`, up to `compacted`. */
+type Span = Pick<StoreState, "swept" | "compacted">;
+
 function* sweep(first: StoreState): Sweep {
-  const { compacted } = first;
+  const { swept, compacted } = first;
   const firstKept: ChangeKey = { revision: compacted, sub: 0 };
-  let state = yield* removeByChanges(first);
+  let state = yield* removeFromSegments(first);
+  state = yield* removeByChanges(HISTORY, state, { swept, compacted });
   // Each version that is left has a kept change, unless an earlier release has taken a snapshot's unfinished compaction for finished.
   const kept = state.changes.count - rank(byRevision, state.changes, firstKept);
-  if (state.history.count > kept) state = yield* removeBySearch(state, compacted);
+  if (pastSizeOf(state).count > kept) state = yield* removeBySearch(HISTORY, state, compacted);
   return { ...state, changes: dropBefore(byRevision, state.changes, firstKept), swept: compacted };
+}
+
+/** Drops whole segments without reading them. Of the others, only the oldest can have hidden versions. */
+function* removeFromSegments(first: StoreState): Sweep {
+  const { segments, compacted } = first;
+  if (segments === null) return first;
+  const swept = segments.closed.findLast(({ end }) => end <= compacted)?.end ?? first.swept;
+  const state = yield { ...first, segments: withoutEnded(segments, compacted) };
+  return yield* removeByChanges(OLDEST_SEGMENT, state, { swept, compacted });
 }
 
 /**
  * Finds each hidden version through the change that replaced or deleted it. After scattered writes this would rewrite the same pages
  * many times, so it switches to `removeBySearch` if that is likely to read less.
  */
-function* removeByChanges(first: StoreState): Sweep {
-  const { swept, compacted, changes } = first;
+function* removeByChanges(place: Place, first: StoreState, { swept, compacted }: Span): Sweep {
+  if (place.treeIn(first).count === 0) return first;
+  const { changes } = first;
   const after = (revision: number): ChangeKey => ({ revision: revision + 1, sub: 0 });
   const count = rank(byRevision, changes, after(compacted)) - rank(byRevision, changes, after(swept));
   let state = first;
@@ -106,20 +142,20 @@ function* removeByChanges(first: StoreState): Sweep {
     versions.add({ key: change.key, modRevision: change.replaced });
     keyBytes += change.key.length;
     if (versions.count < TOGETHER && keyBytes < TOGETHER_BYTES) continue;
-    const removed = yield* without(state, versions);
+    const removed = yield* without(place, state, versions);
     [state, keyBytes, pageBytes] = [removed.state, 0, pageBytes + removed.pageBytes];
     const expectedBytes = (pageBytes / seen) * (count - seen);
-    if (expectedBytes > state.history.bytes) return yield* removeBySearch(state, compacted);
+    if (expectedBytes > place.treeIn(state).bytes) return yield* removeBySearch(place, state, compacted);
   }
-  return (yield* without(state, versions)).state;
+  return (yield* without(place, state, versions)).state;
 }
 
-/** Reads the whole history of `first` once. Versions that commands add later are not hidden, and may come faster than it reads. */
-function* removeBySearch(first: StoreState, compacted: number): Sweep {
+/** Reads the whole tree of `first` once. Versions that commands add later are not hidden, and may come faster than it reads. */
+function* removeBySearch(place: Place, first: StoreState, compacted: number): Sweep {
   let state = first;
   for (let from: VersionKey | null = { key: "", modRevision: 0 }; from !== null;) {
-    const { hidden, next } = hiddenFrom(first, from, compacted);
-    state = yield { ...state, history: removeAll(byVersion, state.history, hidden) };
+    const { hidden, next } = hiddenFrom(place.treeIn(first), from, compacted);
+    state = yield place.without(state, hidden);
     from = next;
   }
   return state;
@@ -127,13 +163,13 @@ function* removeBySearch(first: StoreState, compacted: number): Sweep {
 
 /** The hidden ones among the versions of one step, and where the next step begins. */
 function hiddenFrom(
-  { history }: StoreState,
+  versions: Versions,
   from: VersionKey,
   compacted: number,
 ): { readonly hidden: readonly VersionKey[]; readonly next: VersionKey | null } {
   const hidden: VersionKey[] = [];
   const pace = new Pace();
-  for (const past of entriesFrom(byVersion, history, from)) {
+  for (const past of entriesFrom(byVersion, versions, from)) {
     const { key, modRevision } = past.kv;
     if (past.until <= compacted) hidden.push({ key, modRevision });
     if (pace.onRead(byVersion.bytesOf(past)) !== null) return { hidden, next: { key, modRevision: modRevision + 1 } };
@@ -151,14 +187,15 @@ const TOGETHER_BYTES = 2 * 1024 * 1024;
  * pages that each step has changed.
  */
 function* without(
+  place: Place,
   first: StoreState,
   versions: FirstOf<VersionKey>,
 ): Sweep<{ readonly state: StoreState; readonly pageBytes: number }> {
   let [state, pageBytes] = [first, 0];
   while (versions.count > 0) {
     const some = versions.takeLast(REMOVED_AT_ONCE);
-    pageBytes += bytesOfLeaves(byVersion, state.history, some);
-    state = yield { ...state, history: removeAll(byVersion, state.history, some) };
+    pageBytes += bytesOfLeaves(byVersion, place.treeIn(state), some);
+    state = yield place.without(state, some);
   }
   return { state, pageBytes };
 }

@@ -7,15 +7,16 @@
 
 import { archived } from "./keys.ts";
 import type { Draft } from "./keys.ts";
-import { byKey, byRevision, byVersion } from "./orders.ts";
+import { byKey, byRevision, byVersion, isVersionAt } from "./orders.ts";
 import type { Change, Past, VersionKey } from "./orders.ts";
+import { replacedAt, versionIn } from "./segments/segments.ts";
 import { Pace } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { Deletion, StoreState } from "./state.ts";
 import { within, without } from "./tree/cut.ts";
+import { inOrder } from "./tree/merge.ts";
 import { EMPTY } from "./tree/node.ts";
-import type { Order } from "./tree/node.ts";
-import { entriesFrom, find, floor } from "./tree/read.ts";
+import { entriesFrom, find } from "./tree/read.ts";
 import type { Bytes, KeyRange, KeyValue } from "./types.ts";
 
 /** Each unfinished deletion makes reading slower, so the next one has to wait from this number on. */
@@ -59,12 +60,9 @@ export function withStep(state: StoreState): StoreState {
   return { ...archived(state, moved, revision, sub), deletions: [...rest, ...others] };
 }
 
-/** The past versions from `from` on, ordered by key and revision. */
+/** The past versions from `from` on, ordered by key and revision, without those in segments. */
 export function pastsFrom({ history, deletions }: StoreState, from: VersionKey): Iterable<Past> {
-  return deletions.reduce<Iterable<Past>>(
-    (pasts, deletion) => merged(byVersion, pasts, pastsOf(deletion, from)),
-    entriesFrom(byVersion, history, from),
-  );
+  return inOrder(byVersion, [entriesFrom(byVersion, history, from), ...deletions.map((one) => pastsOf(one, from))]);
 }
 
 function* pastsOf({ revision, keys }: Deletion, { key, modRevision }: VersionKey): Generator<Past, void> {
@@ -73,26 +71,23 @@ function* pastsOf({ revision, keys }: Deletion, { key, modRevision }: VersionKey
   }
 }
 
-/** The latest past version of a key that is not newer than `modRevision`, or null. */
-export function pastAt({ history, deletions }: StoreState, { key, modRevision }: VersionKey): Past | null {
-  const before = floor(byVersion, history, { key, modRevision });
-  let latest = before !== null && before.kv.key === key ? before : null;
-  for (const { revision, keys } of deletions) {
-    const kv = find(byKey, keys, key);
-    if (kv === null || kv.modRevision > modRevision) continue;
-    if (latest === null || latest.kv.modRevision < kv.modRevision) latest = { kv, until: revision };
+/** The past version of a key at a revision, or null: see `isVersionAt`. */
+export function pastAt(state: StoreState, wanted: VersionKey): Past | null {
+  return (state.segments === null ? null : replacedAt(state.segments, wanted)) ?? pastOutsideSegments(state, wanted);
+}
+
+export function pastOutsideSegments({ history, deletions }: StoreState, wanted: VersionKey): Past | null {
+  for (const { revision: until, keys } of deletions) {
+    const kv = find(byKey, keys, wanted.key);
+    if (kv !== null && isVersionAt({ kv, until }, wanted)) return { kv, until };
   }
-  return latest;
+  return versionIn(history, wanted);
 }
 
 /** The changes from `revision` on, in order. */
 export function changesFrom({ changes, deletions }: StoreState, revision: number): Iterable<Change> {
-  return deletions
-    .filter((deletion) => deletion.revision >= revision)
-    .reduce<Iterable<Change>>(
-      (all, deletion) => merged(byRevision, all, changesOf(deletion)),
-      entriesFrom(byRevision, changes, { revision, sub: 0 }),
-    );
+  const unrecorded = deletions.filter((deletion) => deletion.revision >= revision).map(changesOf);
+  return inOrder(byRevision, [entriesFrom(byRevision, changes, { revision, sub: 0 }), ...unrecorded]);
 }
 
 function* changesOf({ revision, sub, keys }: Deletion): Generator<Change, void> {
@@ -101,15 +96,4 @@ function* changesOf({ revision, sub, keys }: Deletion): Generator<Change, void> 
     yield { revision, sub: at, type: "delete", key, replaced: modRevision };
     at += 1;
   }
-}
-
-/** The entries of both, which are in order and have no key in common. */
-function* merged<T, K>({ keyOf, compare }: Order<T, K>, one: Iterable<T>, other: Iterable<T>): Generator<T, void> {
-  const others = other[Symbol.iterator]();
-  let next = others.next();
-  for (const entry of one) {
-    for (; next.done !== true && compare(keyOf(next.value), keyOf(entry)) < 0; next = others.next()) yield next.value;
-    yield entry;
-  }
-  for (; next.done !== true; next = others.next()) yield next.value;
 }

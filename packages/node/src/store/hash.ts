@@ -2,12 +2,14 @@
 
 import { crc32 } from "node:zlib";
 import { pastsFrom } from "./deletions.ts";
-import { byKey } from "./orders.ts";
+import { byKey, byVersion } from "./orders.ts";
 import type { Past } from "./orders.ts";
+import { treesOf } from "./segments/segments.ts";
 import { whole } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
-import { entriesFrom } from "./tree/read.ts";
+import { inOrder } from "./tree/merge.ts";
+import { entriesFrom, entriesInPassing } from "./tree/read.ts";
 
 export type KvHash = { readonly hash: number; readonly compactRevision: number };
 
@@ -52,7 +54,8 @@ export function* hashKvInSlices(state: StoreState, revision: number): Slices<KvH
  * versions that a compaction has hidden.
  */
 function* allVersions(state: StoreState): Generator<Past, void> {
-  const pasts = pastsFrom(state, { key: "", modRevision: 0 })[Symbol.iterator]();
+  const lists = [pastsFrom(state, { key: "", modRevision: 0 }), ...treesOf(state.segments).map(entriesInPassing)];
+  const pasts = inOrder(byVersion, lists)[Symbol.iterator]();
   let past = pasts.next();
   for (const kv of entriesFrom(byKey, state.current, "")) {
     for (; past.done !== true && past.value.kv.key <= kv.key; past = pasts.next()) yield past.value;

@@ -16,6 +16,7 @@ export { wantsAll } from "./range-order.ts";
 export { withMembers } from "./members.ts";
 export { isCrowdedFor, leastBytesOf, reachAtWorst, reachOf } from "./reach.ts";
 export { passWorkOf, scansIn, scanWorkOf } from "./scans.ts";
+export { Segmenter } from "./segments/segmenter.ts";
 export { bytesOfChunk, receivedChunk, sentChunk } from "./sent-chunks.ts";
 export { lengthOfRead } from "./read-length.ts";
 export type { ReadLength } from "./read-length.ts";

@@ -1,6 +1,7 @@
 /** Changes of single keys. All changes of a command have one revision. */
 
 import { byAttachment, byKey, byRevision, byVersion } from "./orders.ts";
+import { fitsSegment, withReplaced } from "./segments/segments.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
@@ -25,13 +26,13 @@ export function committed({ state, subs }: Draft): StoreState {
   return subs === 0 ? state : withKeys(state, state.revision + 1, state);
 }
 
-type KeyTrees = Pick<StoreState, "current" | "history" | "changes" | "attachments">;
+type KeyTrees = Pick<StoreState, "current" | "history" | "segments" | "changes" | "attachments">;
 
 /** Names each field, since spreading the state would take about an eighth of a put's time. */
 function withKeys(
   state: StoreState,
   revision: number,
-  { current, history, changes, attachments }: KeyTrees,
+  { current, history, segments, changes, attachments }: KeyTrees,
 ): Required<StoreState> {
   return {
     revision,
@@ -39,6 +40,7 @@ function withKeys(
     swept: state.swept,
     current,
     history,
+    segments,
     changes,
     deletions: state.deletions,
     leases: state.leases,
@@ -66,10 +68,12 @@ export function putKey(
     version: (before?.version ?? 0) + 1,
     lease,
   };
+  const { history, segments } = before === null ? state : withPast(state, before);
   return {
     state: withKeys(state, state.revision, {
       current: put(byKey, state.current, kv),
-      history: withPast(state, before),
+      history,
+      segments,
       changes: put(byRevision, state.changes, {
         revision,
         sub: subs,
@@ -124,8 +128,10 @@ export function keyOf(state: StoreState, key: Bytes): KeyValue | null {
   return find(byKey, state.current, key);
 }
 
-function withPast({ history, revision }: StoreState, before: KeyValue | null): StoreState["history"] {
-  return before === null ? history : put(byVersion, history, { kv: before, until: revision + 1 });
+function withPast({ history, segments, revision }: StoreState, kv: KeyValue): Pick<StoreState, "history" | "segments"> {
+  const past = { kv, until: revision + 1 };
+  if (segments !== null && fitsSegment(past)) return { history, segments: withReplaced(segments, past) };
+  return { history: put(byVersion, history, past), segments };
 }
 
 function reattached(

@@ -1,9 +1,9 @@
-/** The entries of the store's five trees, their orders and their sizes in bytes. */
+/** The entries of the store's trees, their orders and their sizes in bytes. */
 
 import { formOf } from "../codec.ts";
 import type { Bytes, KeyValue, LeaseId } from "./types.ts";
 import { areLarge } from "./tree/node.ts";
-import type { Order } from "./tree/node.ts";
+import type { Order, Tree } from "./tree/node.ts";
 
 /** A version that was replaced or deleted. It is visible at revisions below `until`. */
 export type Past = { readonly kv: KeyValue; readonly until: number };
@@ -39,6 +39,13 @@ export const byKey: Order<KeyValue, Bytes> = {
 
 /** Identifies a version of a key. */
 export type VersionKey = Pick<KeyValue, "key" | "modRevision">;
+
+export type Versions = Tree<Past, VersionKey>;
+
+/** Whether this is the version of that key at that revision. One that was put and deleted in the same revision counts for it. */
+export function isVersionAt({ kv, until }: Past, { key, modRevision }: VersionKey): boolean {
+  return kv.key === key && (kv.modRevision === modRevision || (kv.modRevision < modRevision && modRevision < until));
+}
 
 /** The past versions of each key, the oldest first. A key has at most one version at a revision. */
 export const byVersion: Order<Past, VersionKey> = {

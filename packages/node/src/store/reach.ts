@@ -5,6 +5,7 @@ import { keyOf } from "./keys.ts";
 import { byKey, byVersion, OVERHEAD_BYTES } from "./orders.ts";
 import { opsIn, OwnPuts } from "./own-puts.ts";
 import { isFiltered, isLimitedFirst, needsValue, orderOf, wantsAll } from "./range-order.ts";
+import { treesOf } from "./segments/segments.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import { LEAF_BYTES_MAX } from "./tree/node.ts";
@@ -139,10 +140,13 @@ export function bytesIn(state: StoreState, range: KeyRange): number {
   return bytesWithin(byKey, state.current, range, (key) => key);
 }
 
-/** The same for its replaced and deleted versions. */
-export function pastBytesIn({ history, deletions }: StoreState, range: KeyRange): number {
+/** The same for its replaced and deleted versions, without the segments that end before the revision that is read. */
+export function pastBytesIn({ history, segments, deletions }: StoreState, range: RangeOp): number {
   const deleted = deletions.reduce((sum, { keys }) => sum + bytesWithin(byKey, keys, range, (key) => key), 0);
-  return deleted + bytesWithin(byVersion, history, range, (key) => ({ key, modRevision: 0 }));
+  return [history, ...treesOf(segments, range.revision)].reduce(
+    (sum, versions) => sum + bytesWithin(byVersion, versions, range, (key) => ({ key, modRevision: 0 })),
+    deleted,
+  );
 }
 
 /** The size of the entries of a range that is not a single key, and sometimes of others in the same leaf. */

@@ -3,7 +3,7 @@
 import { OwnPuts } from "./own-puts.ts";
 import { isFiltered, isLimitedFirst, orderOf } from "./range-order.ts";
 import { bytesIn, pastBytesIn } from "./reach.ts";
-import { sizeOf } from "./state.ts";
+import { pastSizeOf, sizeOf } from "./state.ts";
 import type { StoreState } from "./state.ts";
 import type { KeyRange, RangeOp, StoreOp } from "./types.ts";
 import { changesSince, countNow, pastCount } from "./versions.ts";
@@ -27,7 +27,7 @@ export function scanWorkOf(state: StoreState, op: StoreOp): number {
 
 /** The work of going through the whole store once. */
 export function passWorkOf(state: StoreState): number {
-  return workOf(state.current.count + state.history.count, sizeOf(state));
+  return workOf(state.current.count + pastSizeOf(state).count, sizeOf(state));
 }
 
 /** The number of conditions and reads that may go through all keys of a range. */

@@ -1,7 +1,7 @@
 /**
  * Converts the state to chunks of plain data, and back.
  *
- * The first chunk, the manifest, contains the small fields and the shape of each tree. Each other chunk is a leaf: the same
+ * The first chunk, the manifest, contains the small fields and the shape of each tree. Nearly each other chunk is a leaf: the same
  * page, not a copy, and its entries may be only on the disk. So a snapshot takes hardly any memory, and two snapshots of one
  * store share the chunks that did not change in between (`===`). These need not be written to the disk again. `sent-chunks.ts`
  * has the forms in which other members receive them.
@@ -9,35 +9,25 @@
 
 import { InvariantViolation } from "@quorate/core";
 import type { Plain } from "@quorate/core";
-import { isAlarmType, isMembers } from "./commands.ts";
 import { sweptBy, sweptOf } from "./compact.ts";
+import { chunkCountOf, FORMAT, isManifest } from "./manifest.ts";
+import type { Manifest, SegmentsManifest, TreeManifest, TreeName } from "./manifest.ts";
 import { byAttachment, byKey, byLease, byRevision, byVersion } from "./orders.ts";
 import type { Attachment, Change, Lease, Past } from "./orders.ts";
-import { hasFields, isBytes, isCount, isGrantedLeaseId, isLeaseId, isListOf, isMemberId } from "./plain.ts";
+import { hasFields, isBytes, isCount, isGrantedLeaseId, isLeaseId } from "./plain.ts";
 import { isList } from "@quorate/core/plain";
 import { isOneOf, isPositive } from "./plain.ts";
 import type { Check } from "./plain.ts";
+import { isKeyFilter } from "./segments/key-filter.ts";
+import type { KeyFilter } from "./segments/key-filter.ts";
+import { segmentsOf, treesOf } from "./segments/segments.ts";
+import type { Segments } from "./segments/segments.ts";
 import type { StoreState } from "./state.ts";
 import { Page } from "../pages/page.ts";
 import type { Runs } from "../pages/page.ts";
 import type { Leaf, Order, Tree } from "./tree/node.ts";
 import { checkedLeaf, countIn, joined, partsOf, treeOf } from "./tree/shape.ts";
-import type { Shape } from "./tree/shape.ts";
 import type { KeyValue } from "./types.ts";
-
-/** The version of the format that this code writes and reads. */
-const FORMAT = 2;
-
-type TreeManifest = { readonly leaves: number; readonly shape: Shape };
-
-/** In the order of the chunks. */
-const TREES = ["current", "history", "changes", "leases", "attachments"] as const;
-type TreeName = (typeof TREES)[number];
-
-type Manifest = Omit<StoreState, TreeName | "swept" | "deletions"> & {
-  readonly format: typeof FORMAT;
-  readonly trees: { readonly [N in TreeName]: TreeManifest };
-};
 
 /** Whether `toChunks` is quick. A snapshot can hold an unfinished compaction, but not an unfinished deletion. */
 export function canBeSaved({ deletions }: StoreState): boolean {
@@ -59,6 +49,7 @@ export function withChunksOf(state: StoreState, others: readonly Plain[]): reado
   const {
     current,
     history,
+    segments,
     changes,
     leases,
     attachments,
@@ -66,37 +57,47 @@ export function withChunksOf(state: StoreState, others: readonly Plain[]): reado
     deletions: _deletions,
     ...small
   } = readyToSave(state);
-  const parts = {
-    current: partsOf(current),
-    history: partsOf(history),
-    changes: partsOf(changes),
-    leases: partsOf(leases),
-    attachments: partsOf(attachments),
+  const chunks = new ChunkWriter();
+  // In the order of TREES.
+  const trees = {
+    current: chunks.tree(current),
+    history: chunks.tree(history),
+    changes: chunks.tree(changes),
+    leases: chunks.tree(leases),
+    attachments: chunks.tree(attachments),
   };
-  const manifestOf = (name: TreeName): TreeManifest => ({
-    leaves: countIn(parts[name].leaves),
-    shape: parts[name].shape,
-  });
-  const manifest: Manifest = {
-    ...small,
-    format: FORMAT,
-    trees: {
-      current: manifestOf("current"),
-      history: manifestOf("history"),
-      changes: manifestOf("changes"),
-      leases: manifestOf("leases"),
-      attachments: manifestOf("attachments"),
-    },
-  };
-  const leaves = TREES.flatMap((name): readonly (readonly Plain[])[] => parts[name].leaves);
-  return joined([others, [manifest], ...leaves]);
+  const manifest: Manifest =
+    segments === null
+      ? { ...small, format: FORMAT.withoutSegments, trees }
+      : { ...small, format: FORMAT.withSegments, trees, segments: chunks.segments(segments) };
+  return joined([others, [manifest], ...chunks.lists]);
+}
+
+/** Collects the chunks after the manifest. Each call returns what the manifest says of them. */
+class ChunkWriter {
+  readonly lists: (readonly Plain[])[] = [];
+
+  tree<T extends Plain, K extends Plain>(tree: Tree<T, K>): TreeManifest {
+    const { leaves, shape } = partsOf(tree);
+    for (const list of leaves) this.lists.push(list);
+    return { leaves: countIn(leaves), shape };
+  }
+
+  segments({ closed, open }: Segments): SegmentsManifest {
+    const manifests = closed.map(({ versions, end, filter }) => {
+      const tree = this.tree(versions);
+      if (filter !== null) this.lists.push([filter]);
+      return { versions: tree, end, hasFilter: filter !== null };
+    });
+    return { closed: manifests, open: this.tree(open) };
+  }
 }
 
 /** The pages of a store, also while work is left, except for those that only unfinished deletions refer to. */
 export function pagesOf(state: StoreState): readonly Plain[] {
-  const { current, history, changes, leases, attachments } = state;
-  const parts = [partsOf(current), partsOf(history), partsOf(changes), partsOf(leases), partsOf(attachments)];
-  return joined(parts.flatMap(({ leaves }): readonly (readonly Plain[])[] => leaves));
+  const { current, history, segments, changes, leases, attachments } = state;
+  const trees: readonly Tree<Plain, Plain>[] = [current, history, changes, leases, attachments, ...treesOf(segments)];
+  return joined(trees.flatMap((tree) => partsOf(tree).leaves));
 }
 
 /** A chunk as plain data: the entries of a page. `pageOf` converts these to a page again. */
@@ -125,34 +126,70 @@ function firstOf([run]: readonly Plain[]): Plain {
 export function fromChunks(chunks: readonly Plain[]): StoreState {
   const [manifest] = chunks;
   if (manifest === undefined || !isManifest(manifest)) {
-    throw new InvariantViolation(`a snapshot of a store begins with a manifest of format ${FORMAT}; this one does not`);
+    const formats = Object.values(FORMAT).join(" or ");
+    throw new InvariantViolation(
+      `a snapshot of a store begins with a manifest of format ${formats}; this one does not`,
+    );
   }
-  const { format: _, trees, ...small } = manifest;
-  const wanted = TREES.reduce((sum, name) => sum + trees[name].leaves, 1);
+  const { format: _, trees, segments: listed, ...small } = manifest;
+  const wanted = chunkCountOf(manifest);
   if (wanted !== chunks.length) {
     throw new InvariantViolation(`the manifest of a snapshot lists ${wanted} chunks, but there are ${chunks.length}`);
   }
-  let end = 1;
-  const built = <T extends Plain, K>(name: TreeName, order: Order<T, K>, isEntry: IsEntry<T>): Tree<T, K> => {
-    const from = end;
-    end += trees[name].leaves;
+  const reader = new ChunkReader(chunks);
+  const { isKeyValue, isPast, isChange } = entriesUpTo(small.revision);
+  // In the order of TREES.
+  const current = reader.tree("current", trees.current, byKey, isKeyValue);
+  const history = reader.tree("history", trees.history, byVersion, isPast);
+  const changes = reader.tree("changes", trees.changes, byRevision, isChange);
+  const leases = reader.tree("leases", trees.leases, byLease, isLease);
+  const attachments = reader.tree("attachments", trees.attachments, byAttachment, isAttachment);
+  const segments = listed === undefined ? null : reader.segments(listed, isPast);
+  const swept = sweptBy(changes, small.compacted);
+  return { ...small, swept, deletions: [], current, history, segments, changes, leases, attachments };
+}
+
+/** Takes the chunks after the manifest, in their order. */
+class ChunkReader {
+  readonly #chunks: readonly Plain[];
+  #next = 1;
+
+  constructor(chunks: readonly Plain[]) {
+    this.#chunks = chunks;
+  }
+
+  tree<T extends Plain, K>(
+    name: TreeName,
+    { leaves, shape }: TreeManifest,
+    order: Order<T, K>,
+    isEntry: IsEntry<T>,
+  ): Tree<T, K> {
+    const from = this.#next;
+    this.#next += leaves;
     const leafIn = (chunk: Plain, at: number): Leaf<T, K> => {
       if (!(chunk instanceof Page)) return checkedLeaf(order, runsOf(isEntry, chunk, name, from + at));
       // This member has written the page itself, or checked it on arrival.
       if (order.isSeldomRead === true) chunk.onSeldomRead();
       return chunk;
     };
-    return treeOf(order, chunks.slice(from, end).map(leafIn), trees[name].shape);
-  };
-  const { isKeyValue, isPast, isChange } = entriesUpTo(small.revision);
-  // In the order of TREES.
-  const current = built("current", byKey, isKeyValue);
-  const history = built("history", byVersion, isPast);
-  const changes = built("changes", byRevision, isChange);
-  const leases = built("leases", byLease, isLease);
-  const attachments = built("attachments", byAttachment, isAttachment);
-  const swept = sweptBy(changes, small.compacted);
-  return { ...small, swept, deletions: [], current, history, changes, leases, attachments };
+    return treeOf(order, this.#chunks.slice(from, this.#next).map(leafIn), shape);
+  }
+
+  segments({ closed, open }: SegmentsManifest, isPast: IsEntry<Past>): Segments {
+    const segments = closed.map(({ versions, end, hasFilter }) => ({
+      versions: this.tree("history", versions, byVersion, isPast),
+      end,
+      filter: hasFilter ? this.#filter() : null,
+    }));
+    return segmentsOf(segments, this.tree("history", open, byVersion, isPast));
+  }
+
+  #filter(): KeyFilter {
+    const at = this.#next++;
+    const chunk = this.#chunks[at] ?? null;
+    if (isKeyFilter(chunk)) return chunk;
+    throw new InvariantViolation(`chunk ${at} of a snapshot should be the filter of a segment, but is something else`);
+  }
 }
 
 type IsEntry<T extends Plain> = (value: Plain) => value is T;
@@ -164,23 +201,6 @@ function runsOf<T extends Plain>(isEntry: IsEntry<T>, chunk: Plain, name: TreeNa
   throw new InvariantViolation(
     `${which} of a snapshot should contain entries of the tree "${name}", but contains others`,
   );
-}
-
-const shapeFields = hasFields({ leaves: isCount, shape: isListOf(isListOf(isPositive)) });
-const manifestFields = hasFields({
-  format: isOneOf(FORMAT),
-  revision: isPositive,
-  compacted: (value) => value === -1 || isCount(value),
-  grants: isCount,
-  lessorTerm: isCount,
-  members: isMembers,
-  removedMembers: isListOf(isMemberId),
-  alarms: isListOf(hasFields({ member: isMemberId, alarm: isAlarmType })),
-  trees: hasFields(Object.fromEntries(TREES.map((name) => [name, shapeFields]))),
-});
-
-function isManifest(value: Plain): value is Manifest {
-  return manifestFields(value);
 }
 
 /** Checks entries of a store whose newest revision is `last`. */

@@ -2,7 +2,8 @@
 
 import { diskBytesOf } from "../pages/page.ts";
 import { byAttachment, byKey, byLease, byRevision } from "./orders.ts";
-import type { Attachment, Change, ChangeKey, Lease, Past, VersionKey } from "./orders.ts";
+import type { Attachment, Change, ChangeKey, Lease, Versions } from "./orders.ts";
+import type { Segments } from "./segments/segments.ts";
 import { EMPTY } from "./tree/node.ts";
 import type { Tree } from "./tree/node.ts";
 import { bytesBefore, entriesFrom, find } from "./tree/read.ts";
@@ -21,7 +22,8 @@ export type Deletion = { readonly revision: number; readonly sub: number; readon
  * - compacted: the last compacted revision. Older ones can't be read. -1 if there was no compaction
  * - swept: the compacted revision up to which hidden versions are removed: `compacted`, or less while some are left
  * - current: the current version of each key
- * - history: the versions of keys that were replaced or deleted after `swept`
+ * - history: the versions of keys that were replaced or deleted after `swept`, except for those in `segments`
+ * - segments: null until the history is large. From then on they get the replaced versions, but never a deleted one
  * - changes: the changes of each revision from `swept` on
  * - deletions: see `deletions.ts`, the oldest first
  * - leases, attachments: the leases, and the keys that are deleted with each one
@@ -36,7 +38,8 @@ export type StoreState = {
   readonly compacted: number;
   readonly swept: number;
   readonly current: Tree<KeyValue, Bytes>;
-  readonly history: Tree<Past, VersionKey>;
+  readonly history: Versions;
+  readonly segments: Segments | null;
   readonly changes: Tree<Change, ChangeKey>;
   readonly deletions: readonly Deletion[];
   readonly leases: Tree<Lease, LeaseId>;
@@ -54,6 +57,7 @@ export const INITIAL: StoreState = {
   swept: -1,
   current: EMPTY,
   history: EMPTY,
+  segments: null,
   changes: EMPTY,
   deletions: [],
   leases: EMPTY,
@@ -91,11 +95,16 @@ export function keyCountOf(state: StoreState): number {
   return state.current.count;
 }
 
+/** The number and size of the versions in `history` and `segments`. */
+export function pastSizeOf({ history, segments }: StoreState): { readonly count: number; readonly bytes: number } {
+  return { count: history.count + (segments?.count ?? 0), bytes: history.bytes + (segments?.bytes ?? 0) };
+}
+
 /** The approximate size of the store in bytes, including all kept revisions. */
 export function sizeOf(state: StoreState): number {
-  const { current, history, changes, deletions, leases, attachments } = state;
+  const { current, changes, deletions, leases, attachments } = state;
   const deleted = deletions.reduce((sum, { keys }) => sum + keys.bytes, 0);
-  return current.bytes + history.bytes + changes.bytes + deleted + leases.bytes + attachments.bytes;
+  return current.bytes + pastSizeOf(state).bytes + changes.bytes + deleted + leases.bytes + attachments.bytes;
 }
 
 /**
@@ -107,20 +116,21 @@ export function sizeInUseOf(state: StoreState): number {
 }
 
 /** The approximate size on a disk of the pages of a state without unfinished deletions. */
-export function diskSizeOf({ current, history, changes, leases, attachments }: StoreState): number {
-  return [current, history, changes, leases, attachments].reduce((sum, tree) => sum + diskBytesOf(tree), 0);
+export function diskSizeOf(state: StoreState): number {
+  const { current, changes, leases, attachments } = state;
+  return [current, pastSizeOf(state), changes, leases, attachments].reduce((sum, tree) => sum + diskBytesOf(tree), 0);
 }
 
 /** The size of what a step of work that had been left has added to the history, in bytes. */
 export function archivedBetween(before: StoreState, after: StoreState): number {
-  const versions = after.history.bytes - before.history.bytes;
+  const versions = pastSizeOf(after).bytes - pastSizeOf(before).bytes;
   return Math.max(0, versions + after.changes.bytes - before.changes.bytes);
 }
 
 /** About how many keys and versions differ between the states before and after a command, at least 1. */
 export function changesBetween(before: StoreState, after: StoreState): number {
   const changes = Math.abs(after.changes.count - before.changes.count);
-  const versions = Math.abs(after.history.count - before.history.count);
+  const versions = Math.abs(pastSizeOf(after).count - pastSizeOf(before).count);
   return Math.max(1, changes, versions);
 }
 

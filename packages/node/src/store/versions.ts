@@ -1,9 +1,11 @@
 /** The keys of a range at the newest revision or at an older one, in the order of keys. */
 
-import { changesFrom, pastAt, pastsFrom } from "./deletions.ts";
+import { changesFrom, pastAt, pastOutsideSegments, pastsFrom } from "./deletions.ts";
 import { keyOf } from "./keys.ts";
 import { byKey, byRevision, byVersion } from "./orders.ts";
 import type { Past } from "./orders.ts";
+import { replacedAt } from "./segments/segments.ts";
+import type { Segments } from "./segments/segments.ts";
 import { Pace, SLICE_KEYS } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
@@ -39,8 +41,33 @@ export function versionAfter(state: StoreState, kv: KeyValue): KeyValue | null {
  * Leads to all keys of a range at a revision, 0 for the newest. Also returns some versions that do not exist at that revision,
  * so that the caller can pause between them: see `isVisible`. Current versions have no end.
  */
-export function* versionsIn(state: StoreState, range: KeyRange, revision: number): Generator<Past, void> {
-  if (revision <= 0) return yield* currentIn(state, range);
+export function versionsIn(state: StoreState, range: KeyRange, revision: number): Iterable<Past> {
+  if (revision <= 0) return currentIn(state, range);
+  const versions = outsideSegments(state, range, revision);
+  return state.segments === null ? versions : withSegments(state.segments, versions, revision);
+}
+
+/** Looks up the visible version of each key that existed at the revision, unless `versions` has it. */
+function* withSegments(segments: Segments, versions: Iterable<Past>, revision: number): Generator<Past, void> {
+  let last: Bytes | null = null;
+  for (const version of versions) {
+    const { key } = version.kv;
+    if (key !== last && showsKeyAt(version, revision)) {
+      last = key;
+      const replaced = isVisible(version, revision) ? null : replacedAt(segments, { key, modRevision: revision });
+      if (replaced !== null) yield replaced;
+    }
+    yield version;
+  }
+}
+
+/** Whether a version shows that its key existed at the revision: it is the visible one, or follows that without a deletion. */
+function showsKeyAt({ kv, until }: Past, revision: number): boolean {
+  return kv.createRevision <= revision && revision < until;
+}
+
+/** These versions show each key that existed at the revision, since segments have neither current nor deleted versions. */
+function* outsideSegments(state: StoreState, range: KeyRange, revision: number): Generator<Past, void> {
   const pasts = pastsIn(state, range, revision);
   let past = pasts.next();
   for (const kv of eachKeyNow(state, range)) {
@@ -88,7 +115,7 @@ export function isVisible({ kv, until }: Past, revision: number): boolean {
   return revision <= 0 || (kv.modRevision <= revision && revision < until);
 }
 
-/** The past versions of a range, without most of those that are not visible if a key has many. */
+/** The past versions of a range outside the segments. Of a key with many, only a few and the first that ends after the revision. */
 function* pastsIn(state: StoreState, range: KeyRange, revision: number): Generator<Past, void> {
   for (let from: Bytes | null = range.key; from !== null;) {
     let [key, seen, isFound]: [Bytes | null, number, boolean] = [null, 0, false];
@@ -99,15 +126,22 @@ function* pastsIn(state: StoreState, range: KeyRange, revision: number): Generat
       if (past.kv.key !== key) [key, seen, isFound] = [past.kv.key, 0, false];
       seen += 1;
       if (seen > VERSIONS_READ_MAX) {
-        const found = isFound ? null : pastAt(state, { key, modRevision: revision });
+        const found = isFound ? null : firstEndingAfter(state, key, revision);
         if (found !== null) yield found;
         from = afterKey(key);
         break;
       }
-      isFound ||= isVisible(past, revision);
+      isFound ||= past.until > revision;
       yield past;
     }
   }
+}
+
+function firstEndingAfter(state: StoreState, key: Bytes, revision: number): Past | null {
+  const past = pastOutsideSegments(state, { key, modRevision: revision });
+  if (past !== null && past.until > revision) return past;
+  const [next] = pastsFrom(state, { key, modRevision: revision + 1 });
+  return next?.kv.key === key ? next : null;
 }
 
 /** The next possible key. */
@@ -139,7 +173,7 @@ export function changesSince({ changes, deletions }: StoreState, revision: numbe
   return deletions.reduce((sum, { revision: at, keys }) => sum + (at > revision ? keys.count : 0), recorded);
 }
 
-/** The number of replaced and deleted versions in a range, O(log n). */
+/** The number of replaced and deleted versions in a range, without those in segments, O(log n). */
 export function pastCount({ history }: StoreState, { key, rangeEnd }: KeyRange): number {
   const end = rangeEnd === "\0" ? history.count : rank(byVersion, history, { key: rangeEnd, modRevision: 0 });
   return Math.max(0, end - rank(byVersion, history, { key, modRevision: 0 }));
@@ -161,9 +195,13 @@ function* countBack(state: StoreState, range: KeyRange, revision: number): Slice
 
 function* countVisible(state: StoreState, range: KeyRange, revision: number): Slices<number> {
   let count = 0;
+  let last: Bytes | null = null;
   const pace = new Pace();
-  for (const version of versionsIn(state, range, revision)) {
-    if (isVisible(version, revision)) count += 1;
+  for (const version of outsideSegments(state, range, revision)) {
+    if (version.kv.key !== last && showsKeyAt(version, revision)) {
+      last = version.kv.key;
+      count += 1;
+    }
     if (pace.onRead(byKey.bytesOf(version.kv), 0) !== null) yield;
   }
   return count;

@@ -180,7 +180,7 @@ async function main(release: string, file: string, protocol: string): Promise<vo
   const folder = mkdtempSync(join(tmpdir(), "quorate-released-"));
   const [peer = 0, port = 0] = await freePorts(2);
   const urls = [`http://127.0.0.1:${peer}`, `http://127.0.0.1:${port}`] as const;
-  const flags = ["--name", "m1", "--data-dir", folder, "--snapshot-count", "120", "--listen-metrics-urls", "none"];
+  const flags = ["--name", "m1", "--data-dir", folder, "--snapshot-count", "50", "--listen-metrics-urls", "none"];
   const listen = ["--listen-peer-urls", urls[0], "--listen-client-urls", urls[1]];
   const binary = resolve(release, "packages/node/bin/quorate.mjs");
   const words = ["serve", "--protocol", protocol, ...flags, ...listen];

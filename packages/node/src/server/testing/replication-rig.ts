@@ -44,6 +44,7 @@ type Idle =
   | "storage"
   | "readsEncodedPages"
   | "finishesCompactions"
+  | "readsSegments"
   | "lines"
   | "forward"
   | "requestTimeoutMs"
@@ -63,6 +64,7 @@ export const IDLE: Pick<ReplicationOptions<Raft>, Idle> & { readonly observer: n
   },
   readsEncodedPages: () => true,
   finishesCompactions: () => true,
+  readsSegments: () => true,
   lines: { arrived: done, receivingMs: () => 0 },
   forward: () => Promise.resolve({ type: "unsent" }),
   requestTimeoutMs: 1_000_000,

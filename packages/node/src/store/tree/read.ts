@@ -121,6 +121,15 @@ export function* entriesFrom<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K)
   }
 }
 
+/** All entries, in order. Afterwards no more of them are in memory than before. */
+export function* entriesInPassing<T, K>(tree: Tree<T, K>): Generator<T, void> {
+  const waiting = [tree];
+  for (let next = waiting.pop(); next !== undefined; next = waiting.pop()) {
+    if ("children" in next) pushReversed(waiting, next.children, 0);
+    else for (const run of next instanceof Page ? (next as Page<T, K>).runsInPassing() : next.runs) yield* run;
+  }
+}
+
 /** The entries before `key`, or all if it is null, in reverse order. */
 export function* entriesBefore<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K | null): Generator<T, void> {
   /** The nodes that are still to be visited, the next one last. */
