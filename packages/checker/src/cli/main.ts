@@ -288,6 +288,9 @@ await program.parseAsync().catch((error: unknown) => {
   finish(exitCodeOf(error));
 });
 process.off("beforeExit", endWaiting).off("exit", rejectEarlySuccess);
+const { exitCode } = process;
+// A spec's timer may still call `process.exit(0)`, which must not hide a failure.
+process.on("exit", () => (process.exitCode ||= exitCode));
 // A timer or a socket of a spec would keep the process alive for ever.
 setTimeout(() => void flushed().then(() => process.exit()), LINGER_MS).unref();
 

@@ -1,4 +1,5 @@
-import { cpSync, readdirSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
@@ -265,4 +266,43 @@ test("results don't replace a checkpoint", async () => {
   const { stderr, code } = await workplace.check("run", "counter.ts", "--checkpoint", "saved", "--results", "./saved");
   expect(stderr).toContain("--results would overwrite ./saved.");
   expect([code, workplace.read("saved")]).toEqual([EXIT.usage, "hours of work"]);
+});
+
+/** A spec's code that runs once the command has its exit code. */
+const late = (code: string): string => `setInterval(() => { if (process.exitCode !== undefined) { ${code} } }, 5);`;
+
+test.each([
+  [late("process.exit(1);"), 1, EXIT.load],
+  [late("process.exitCode = 1;"), 1, EXIT.load],
+  [late('createReadStream("absent");'), EXIT.system, EXIT.system],
+  ['process.on("exit", () => { process.exitCode = 1; });', 1, EXIT.load],
+  ['process.on("exit", () => process.exit(1));', 1, EXIT.load],
+  ['process.on("exit", () => { throw new Error("late"); });', EXIT.evaluation, EXIT.evaluation],
+  [late("process.exit(0);"), EXIT.ok, EXIT.ok],
+])("the files follow an exit after the last result: %s", async (line, own, merged) => {
+  workplace.write("late.ts", `import { createReadStream } from "node:fs";\n${workplace.read("counter.ts")}\n${line}\n`);
+  expect((await workplace.check("run", "late.ts", "--results", "late.json", "--junit", "late.xml")).code).toBe(own);
+  expect((await workplace.check("merge", "late.json")).code).toBe(merged);
+  expect(workplace.read("late.xml")).toContain(`errors="${own === EXIT.ok ? 0 : 1}"`);
+});
+
+test.each([
+  ["a.json", "a.xml", "a.json", "a.xml"],
+  ["b.json", "b.xml", "b.xml", "b.json"],
+])("a late failure is saved in %s or %s, if %s can't be written", async (results, junit, lost, kept) => {
+  const line = late(`fs.rmSync("${lost}"); fs.mkdirSync("${lost}"); process.exit(1);`);
+  workplace.write("late.ts", `import fs from "node:fs";\n${workplace.read("counter.ts")}\n${line}\n`);
+  await workplace.check("run", "late.ts", "--results", results, "--junit", junit);
+  expect(workplace.read(kept)).toContain("exited with code 1 ");
+});
+
+test.runIf(existsSync("/dev/full"))("a merge that can't print leaves no good results", () => {
+  const line = `${workplace.commandLine} merge ${saved(EXIT.ok, 7, 0)} --junit full.xml > /dev/full`;
+  expect(spawnSync(line, { shell: true, cwd: workplace.folder }).status).toBe(EXIT.system);
+  expect(workplace.read("full.xml")).toContain('errors="1"');
+});
+
+test("a late process.exit(0) does not hide a violation", async () => {
+  workplace.write("late.ts", `${workplace.read("counter.ts")}\n${late("process.exit(0);")}\n`);
+  expect((await workplace.check("run", "late.ts", "--set", "small=2")).code).toBe(EXIT.safety);
 });

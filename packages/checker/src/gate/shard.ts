@@ -30,9 +30,9 @@ export interface Shard {
 
 export interface ShardOptions {
   readonly shard?: Shard;
-  readonly results?: string;
+  readonly results?: string | undefined;
   /** A file for the results in JUnit's format. */
-  readonly junit?: string;
+  readonly junit?: string | undefined;
   readonly continue?: true;
   readonly full?: true;
 }
@@ -140,6 +140,26 @@ async function sourcesOf(console: Console, all: readonly Work[], { shard }: Shar
   }
 }
 
+/**
+ * Passes the exit code to `onCode` as the process exits, and again whenever a spec's listener may have changed it.
+ *
+ * @returns a function to call once the specs have added their listeners
+ */
+function watchExit(onCode: (code: number) => void): () => void {
+  const listener = (): void => onCode(Number(process.exitCode ?? EXIT.ok));
+  process.on("exit", () => {
+    listener();
+    // From now on, Node would exit without calling any listener.
+    const exit = process.exit.bind(process);
+    process.exit = (code) => {
+      process.exitCode = code ?? process.exitCode;
+      listener();
+      return exit();
+    };
+  });
+  return () => void process.on("exit", listener);
+}
+
 /** Does this machine's part of some work, and saves its results if there is a file for them. */
 export class ShardRun {
   /** The run that this process has opened. */
@@ -167,43 +187,55 @@ export class ShardRun {
   }
 
   /**
-   * Runs a command. If it can't load its work, or a spec ends the process, that is its result: otherwise files with good results
+   * Runs a command. If it can't load its work, or fails after good results, that is its result: otherwise files with good results
    * would hide the failure.
    */
   static async savingLoadError(options: ShardOptions, command: () => ExitCode | Promise<ExitCode>): Promise<ExitCode> {
     if (options.results === undefined && options.junit === undefined) return await command();
-    let isReported = false;
-    process.on("exit", () => {
+    /** The exit code that the command has returned or thrown. */
+    let reported: ExitCode | null = null;
+    const saveIfHidden = (code: number): void => {
       const run = ShardRun.#current;
-      // A spec's timer may throw after the last result.
-      const isHidden = run === null ? !isReported : process.exitCode === EXIT.evaluation && run.#outcomes.every(isGood);
-      if (isHidden) ShardRun.#saveExit(options);
-    });
+      const seemsGood = run === null ? reported === null || reported === EXIT.ok : run.#outcomes.every(isGood);
+      if (code !== EXIT.ok && seemsGood) ShardRun.#saveExit(options, code);
+    };
+    const listenLast = watchExit(saveIfHidden);
     try {
-      const code = await command();
-      isReported = true;
-      return code;
+      reported = await command();
+      return reported;
     } catch (error) {
       if (!(error instanceof UserError) || error.exitCode === EXIT.evaluation) throw error;
-      isReported = true;
+      reported = error.exitCode;
       // A command that is refused keeps the earlier files.
       if (error.exitCode !== EXIT.load) throw error;
-      new ShardRun(openConsole(false), [LOADING], options, null).fail(0, error);
+      ShardRun.#saveError(options, error);
       return error.exitCode;
+    } finally {
+      listenLast();
     }
   }
 
   /** Saves the exit of this process as its only result. */
-  static #saveExit(options: ShardOptions): void {
-    const console = openConsole(false);
-    const code = process.exitCode === EXIT.evaluation ? EXIT.evaluation : EXIT.load;
+  static #saveExit(options: ShardOptions, exitCode: number): void {
+    const code = exitCode === EXIT.evaluation || exitCode === EXIT.system ? exitCode : EXIT.load;
     const who = options.shard === undefined ? "The command" : `Part ${options.shard.part}`;
-    const message = `${who} exited with code ${process.exitCode} outside of a search. See its log.`;
-    try {
-      new ShardRun(console, [LOADING], options, null).fail(0, new UserError(code, message));
-    } catch (error) {
-      console.note(`quorate-check: ${errorText(error)}`);
+    const error = new UserError(code, `${who} exited with code ${exitCode} outside of a search. See its log.`);
+    const faults = new Set<string>();
+    // If one file can't be written, the other must still get the error.
+    for (const without of [{}, { junit: undefined }, { results: undefined }]) {
+      try {
+        ShardRun.#saveError({ ...options, ...without }, error);
+        break;
+      } catch (fault) {
+        faults.add(errorText(fault));
+      }
     }
+    for (const fault of faults) openConsole(false).note(`quorate-check: ${fault}`);
+  }
+
+  static #saveError(options: ShardOptions, error: UserError): void {
+    ShardRun.#current = new ShardRun(openConsole(false), [LOADING], options, null);
+    ShardRun.#current.fail(0, error);
   }
 
   private constructor(console: Console, all: readonly Work[], options: ShardOptions, sources: string | null) {
