@@ -306,3 +306,24 @@ test("a late process.exit(0) does not hide a violation", async () => {
   workplace.write("late.ts", `${workplace.read("counter.ts")}\n${late("process.exit(0);")}\n`);
   expect((await workplace.check("run", "late.ts", "--set", "small=2")).code).toBe(EXIT.safety);
 });
+
+test.each(["--results", "--junit"])("%s can't share a new file with the checkpoint", async (flag) => {
+  const file = `new${flag}`;
+  const { stderr, code } = await workplace.check("run", "counter.ts:holds", "--checkpoint", file, flag, `./${file}`);
+  expect(stderr).toContain(`${flag} would overwrite ./${file}.`);
+  expect([code, existsSync(join(workplace.folder, file))]).toEqual([EXIT.usage, false]);
+});
+
+test("a trace can share a new file with the checkpoint, which is removed first", async () => {
+  const { code } = await workplace.check(
+    "run",
+    "counter.ts",
+    "--set",
+    "small=2",
+    "--checkpoint",
+    "both",
+    "--trace",
+    "both",
+  );
+  expect([code, workplace.read("both")]).toEqual([EXIT.safety, expect.stringContaining("#meta")]);
+});

@@ -23,15 +23,22 @@ export function rejectInputAsOutput(options: OutputFiles, command: string, words
     isScript(file) ||
     MANIFEST.test(file) ||
     (command === "recording" && RECORDING.test(file)) ||
-    [...words, options.checkpoint].some((word) => word !== undefined && resolve(word) === resolve(file));
+    [...words, options.checkpoint].some((word) => isSame(word, file));
   for (const flag of FLAGS) {
     const file = options[flag];
-    if (file === undefined || !hasContent(file) || !(isInput(file) || isDocument(file))) continue;
+    if (file === undefined) continue;
+    // Results are first saved before the search. Traces and pictures are saved after it has removed its checkpoint.
+    const isShared = (flag === "results" || flag === "junit") && isSame(options.checkpoint, file);
+    if (!isShared && !(hasContent(file) && (isInput(file) || isDocument(file)))) continue;
     throw new UserError(
       EXIT.usage,
       `--${flag} would overwrite ${file}. After --${flag}, name another file for the output.`,
     );
   }
+}
+
+function isSame(word: string | undefined, file: string): boolean {
+  return word !== undefined && resolve(word) === resolve(file);
 }
 
 function hasContent(file: string): boolean {
