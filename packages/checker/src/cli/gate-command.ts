@@ -65,8 +65,8 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   if (jobs.length + unloadable.length === 0)
     throw new UserError(EXIT.load, `No spec below ${folder} has a gate model.`);
 
-  const faults = unloadable.map(({ files: { name, specFile } }): Work => {
-    return { title: name, cost: 0, spec: name, file: specFile, isUnloadable: true };
+  const faults = unloadable.map(({ files: { name, specFile }, error }): Work => {
+    return { title: name, cost: 0, spec: name, file: specFile, loadError: error.message };
   });
   const run = await ShardRun.open(plain, [...jobs.map(workFor), ...faults], options);
   shareTraceFolder(options.shard, run.others);

@@ -327,3 +327,24 @@ test("a trace can share a new file with the checkpoint, which is removed first",
   );
   expect([code, workplace.read("both")]).toEqual([EXIT.safety, expect.stringContaining("#meta")]);
 });
+
+test.each([
+  ["spec.ts", 1, []],
+  ["spec.ts", 2, []],
+  ["mutants.ts", 1, []],
+  ["spec.ts", 2, ["mutants", "--only", "1"]],
+])("merge names the error if %s fails to load only in part %i: %j", async (name, failing, words) => {
+  const own = new Workplace();
+  onTestFinished(() => own.remove());
+  const file = `specs/locks/mutex/${name}`;
+  own.write(
+    file,
+    `${own.read(file)}\nif (process.env.PART === "${failing}") throw new Error("not on this machine");\n`,
+  );
+  for (const n of ["1", "2"])
+    await own.checkIn(".", [...words, "--shard", `${n}/2`, "--results", `${n}.json`], { PART: n });
+  const { stderr, code } = await own.check("merge", "1.json", "2.json", "--junit", "all.xml");
+  for (const text of [stderr, own.read("all.xml")])
+    expect(text).toMatch(new RegExp(`locks/mutex in ${failing}\\.json: .*not on this machine`));
+  expect(code).toBe(EXIT.load);
+});

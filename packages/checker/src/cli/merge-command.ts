@@ -62,6 +62,7 @@ const schema: z.ZodType<ShardResults> = z.object({
   sources: z.string().exactOptional(),
   flags: z.array(z.string()).exactOptional(),
   isUnloaded: z.literal(true).exactOptional(),
+  loadErrors: z.record(z.string(), z.string()).exactOptional(),
   size: z.int().nonnegative().max(SIZE_MAX),
   seconds: z.number(),
   results: z.array(z.object({ index: z.int(), exitCode, report: z.string(), outcome, table })),
@@ -86,14 +87,14 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   for (const { file, whole, parts } of others) {
     if (whole !== first.whole || parts !== first.parts) {
       const why = `${file} and ${first.file} are not parts of the same whole`;
-      throw new UserError(EXIT.load, `${why}: their specs or their number of parts differ.`);
+      throw mismatch(all, `${why}: their specs or their number of parts differ.`);
     }
   }
   const [one, ...more] = all.filter(({ sources }) => sources !== undefined);
   const changed = more.find(({ sources }) => sources !== one?.sources);
   if (changed !== undefined) {
     const why = `${changed.file} and ${one?.file} are of different sources`;
-    throw new UserError(EXIT.load, `${why}: run one of these parts again.`);
+    throw mismatch(all, `${why}: run one of these parts again.`);
   }
   const results = withoutRepeats(all.flatMap((part) => part.results)).filter(
     ({ index }) => index >= 0 && index < first.size,
@@ -128,6 +129,17 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     `\n${verdict}: ${good} of ${first.size} came out as expected, in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}.`,
   );
   return code;
+}
+
+/** The error for parts that don't fit together. A spec that only some could load changes their work and their sources. */
+function mismatch(parts: readonly (ShardResults & { readonly file: string })[], otherwise: string): UserError {
+  const lines = parts.flatMap(({ file, loadErrors = {} }) =>
+    Object.entries(loadErrors)
+      .filter(([spec]) => parts.some((other) => other.loadErrors?.[spec] === undefined))
+      .map(([spec, message]) => `\n  ${spec} in ${file}: ${message}`),
+  );
+  const why = "The parts can't be joined, since some could not load a spec. Fix that, and run them again.";
+  return new UserError(EXIT.load, lines.length === 0 ? otherwise : why + lines.join(""));
 }
 
 /** A warning for each flag that only some parts had. That is allowed: a part may be run again to see more. */

@@ -3,6 +3,7 @@
  * `--guards`, each removes one guard from the code.
  */
 
+import { errorText } from "@quorate/core/words";
 import { findRoot, isPath, listSpecs, selectIn } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
 import type { Mutant, MutantReference } from "../mutants/mutant.ts";
@@ -68,8 +69,8 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
 
 /** The results have a hash of all that the specs load. A spec with a fault is reported with its mutants. */
 async function loadedWorkFor(job: Job): Promise<Work> {
-  const spec = await loadSpec(job.files).catch(() => null);
-  return spec === null ? { ...workFor(job), isUnloadable: true } : workFor(job);
+  const loadError = await loadSpec(job.files).then(() => null, errorText);
+  return loadError === null ? workFor(job) : { ...workFor(job), loadError };
 }
 
 /** Separates the ids of `--only` from a spec that follows them: `--only 4 raft/election`. */

@@ -52,8 +52,8 @@ export interface Work {
   readonly file: string;
   /** The file that says what has to come out, if it exists: the spec's manifest or its mutants. */
   readonly expectations?: string;
-  /** Whether it can't be loaded. Its sources can't be compared with those of other machines then. */
-  readonly isUnloadable?: true;
+  /** The error, if it can't be loaded. Its sources can't be compared with those of other machines then. */
+  readonly loadError?: string;
 }
 
 /** The result of one piece of work: its place among all, and what was reported of it. */
@@ -78,6 +78,8 @@ export interface ShardResults extends Shard {
   readonly flags?: readonly string[];
   /** Set if the part could not load its work. Its only result is that error, and it says nothing about the whole. */
   readonly isUnloaded?: true;
+  /** The errors of specs that this machine could not load, by their names, also if another part has to report them. */
+  readonly loadErrors?: Readonly<Record<string, string>>;
   readonly size: number;
   readonly seconds: number;
   readonly results: readonly WorkResult[];
@@ -127,7 +129,7 @@ export function workOf(all: readonly Work[], { part, parts }: Shard): readonly n
 
 /** The hash by which `merge` tells results of different sources apart; null if there is none. */
 async function sourcesOf(console: Console, all: readonly Work[], { shard }: ShardOptions): Promise<string | null> {
-  const read = all.filter(({ isUnloadable }) => isUnloadable !== true);
+  const read = all.filter(({ loadError }) => loadError === undefined);
   const expectations = read.flatMap((work) => work.expectations ?? []).filter((file) => existsSync(file));
   const files = new Set([...read.map(({ file }) => file), ...expectations]);
   try {
@@ -319,12 +321,16 @@ export class ShardRun {
   #save(): void {
     if (this.#file === null) return;
     const titles = this.#all.map(({ title }) => title).join("\n");
+    const errors = this.#all.flatMap(({ spec, loadError }) =>
+      loadError === undefined ? [] : [[spec, loadError] as const],
+    );
     const results: ShardResults = {
       format: FORMAT,
       ...this.#shard,
       whole: createHash("sha256").update(titles).digest("hex"),
       ...(this.#sources === null ? {} : { sources: this.#sources }),
       ...(this.#all[0] === LOADING ? { isUnloaded: true } : {}),
+      ...(errors.length === 0 ? {} : { loadErrors: Object.fromEntries(errors) }),
       flags: this.#flags,
       size: this.#all.length,
       seconds: Math.round((performance.now() - this.#started) / 1000),
