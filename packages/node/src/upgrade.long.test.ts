@@ -10,6 +10,8 @@ import { served } from "./cli/testing/member.ts";
 import { Workplace } from "./cli/testing/workplace.ts";
 import type { Running } from "./cli/testing/workplace.ts";
 import { freePorts } from "./free-ports.ts";
+import { readContents } from "./storage/contents.ts";
+import { crashed } from "./storage/harness.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
 const RELEASE = "ca1ee82";
@@ -45,6 +47,7 @@ class Member {
   readonly client: ApiClient;
   readonly #words: readonly string[];
   #running: Running | null = null;
+  #copies = 0;
 
   constructor(name: string, peerPort: number, clientPort: number, cluster: string) {
     this.name = name;
@@ -86,6 +89,17 @@ class Member {
         }),
       );
     }
+  }
+
+  /** The indexes before the first entry of the log on its disk, and of the last one. May throw while the member writes. */
+  logBounds(): { readonly before: number; readonly lastIndex: number } {
+    const copy = crashed(workplace.path(this.name), `copy-${this.#copies++}`);
+    return readContents(copy)?.written?.head ?? expect.unreachable();
+  }
+
+  /** A leader keeps its log for a while for a member that is silent. Afterwards that one needs a snapshot. */
+  async cutsLogBeyond(stopped: Member): Promise<void> {
+    await expect.poll(() => this.logBounds().before, { interval: 500 }).toBeGreaterThan(stopped.logBounds().lastIndex);
   }
 
   /** All keys of this member, with their values and revisions. */
@@ -153,6 +167,7 @@ test("members of the released version and of this one work together, and send ea
   await lead(c);
   await b.stop();
   await c.write(1_500, 3_000, "c");
+  await c.cutsLogBeyond(b);
   await b.start(release);
   await agree(3_000);
 
@@ -168,6 +183,7 @@ test("members of the released version and of this one work together, and send ea
   const before = await a.data();
   await c.stop();
   await a.write(0, 2_000, "e");
+  for (const member of [a, b]) await member.cutsLogBeyond(c);
   await c.start(ROOT);
   await agree(3_000);
   expect(await c.data(revision)).toEqual(before);
