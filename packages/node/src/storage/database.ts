@@ -78,6 +78,12 @@ export function openDatabase(directory: string, sync: boolean): Records {
  */
 const MAP_BYTES = 16 * 1024 ** 3;
 
+/**
+ * At each commit, the binding (3.5) checks the part of its list of free space that is in memory, in a time that grows with the square of its
+ * length. A longer part than this is dropped after the commit, and the next one reads only what it needs. The binding's types lack the option.
+ */
+const FREE_SPACE = { maxFreeSpaceToRetain: 4_000 };
+
 /** Whether this process can map so much, as only Linux tells. Otherwise LMDB would end it by a signal, or make the file as long. */
 function hasAddresses(): boolean {
   if (process.arch === "arm" || process.arch === "ia32") return false;
@@ -113,6 +119,7 @@ function openLmdb(directory: string, sync: boolean) {
       // Complete operations go to the writing thread at once, not in the next turn of the event loop.
       eventTurnBatching: false,
       maxDbs: 1,
+      ...FREE_SPACE,
       ...(hasAddresses() ? { mapSize: MAP_BYTES } : {}),
     });
   } catch (error) {
