@@ -1,5 +1,6 @@
 /** The first chunk of a snapshot: the small fields of the state, and which chunks follow. */
 
+import { InvariantViolation } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { isAlarmType, isMembers } from "./commands.ts";
 import { hasFields, isBoolean, isCount, isListOf, isMemberId, isOneOf, isPositive } from "./plain.ts";
@@ -11,7 +12,7 @@ import type { Shape } from "./tree/shape.ts";
 export const FORMAT = { withoutSegments: 2, withSegments: 3 } as const;
 
 /** In the order of the chunks. */
-export const TREES = ["current", "history", "changes", "leases", "attachments"] as const;
+const TREES = ["current", "history", "changes", "leases", "attachments"] as const;
 export type TreeName = (typeof TREES)[number];
 
 export type TreeManifest = { readonly leaves: number; readonly shape: Shape };
@@ -64,6 +65,16 @@ const isWithSegments = hasFields({
   }),
 });
 
-export function isManifest(value: Plain): value is Manifest {
+const isLater = hasFields({ format: (value) => typeof value === "number" && value > FORMAT.withSegments });
+
+function isManifest(value: Plain): value is Manifest {
   return isWithoutSegments(value) || isWithSegments(value);
+}
+
+/** @throws InvariantViolation if the chunk is not a manifest that this version reads */
+export function checkedManifest(chunk: Plain): Manifest {
+  if (isManifest(chunk)) return chunk;
+  if (isLater(chunk)) throw new InvariantViolation("a later version of quorate wrote this snapshot; use that version");
+  const formats = Object.values(FORMAT).join(" or ");
+  throw new InvariantViolation(`a snapshot of a store begins with a manifest of format ${formats}; this one does not`);
 }

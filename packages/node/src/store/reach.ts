@@ -3,9 +3,10 @@
 import { UNFINISHED_MAX } from "./deletions.ts";
 import { keyOf } from "./keys.ts";
 import { byKey, byVersion, OVERHEAD_BYTES } from "./orders.ts";
+import type { VersionKey } from "./orders.ts";
 import { opsIn, OwnPuts } from "./own-puts.ts";
 import { isFiltered, isLimitedFirst, needsValue, orderOf, wantsAll } from "./range-order.ts";
-import { treesOf } from "./segments/segments.ts";
+import { treesOf, VERSION_BYTES_MAX } from "./segments/segments.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import { LEAF_BYTES_MAX } from "./tree/node.ts";
@@ -13,7 +14,7 @@ import type { Order, Tree } from "./tree/node.ts";
 import { bytesBefore, bytesOfFirst, bytesOfLeaf, rank } from "./tree/read.ts";
 import { sampledSum } from "./tree/sample.ts";
 import type { Bytes, KeyRange, KeyValue, RangeOp, StoreCommand, StoreOp } from "./types.ts";
-import { countNow, keyAt } from "./versions.ts";
+import { countNow, keyAt, pastCount } from "./versions.ts";
 
 /** About the memory of an entry besides its key and value, and the most with them: the default of `--max-request-bytes`. */
 const [KEY_BYTES, ENTRY_BYTES_MAX] = [2 * OVERHEAD_BYTES, 1.5 * 1024 * 1024];
@@ -104,7 +105,7 @@ function bytesRead(state: StoreState, op: RangeOp): number {
   if (op.rangeEnd === "") return bytesOf(isNow ? keyOf(state, op.key) : keyAt(state, op.key, op.revision));
   const hasFirst = isLimitedFirst(op) || (orderOf(op) === null && !isFiltered(op));
   if (op.limit > 0 && hasFirst && isNow) return Math.min(bytesIn(state, op), bytesOfFirstIn(state, op));
-  const bytes = bytesIn(state, op) + (isNow ? 0 : pastBytesIn(state, op));
+  const bytes = bytesIn(state, op) + (isNow ? 0 : pastBytesIn(state, op) + segmentBytesIn(state, op));
   const most = op.limit > 0 ? Math.min(bytes, op.limit * ENTRY_BYTES_MAX) : bytes;
   return isNow && !needsValue(op) ? Math.min(most, countNow(state, op) * KEY_BYTES + keyBytesIn(state, op)) : most;
 }
@@ -140,16 +141,30 @@ export function bytesIn(state: StoreState, range: KeyRange): number {
   return bytesWithin(byKey, state.current, range, (key) => key);
 }
 
-/** The same for its replaced and deleted versions, without the segments that end before the revision that is read. */
-export function pastBytesIn({ history, segments, deletions }: StoreState, range: RangeOp): number {
+/** The same for its replaced and deleted versions, without those in segments. */
+export function pastBytesIn({ history, deletions }: StoreState, range: KeyRange): number {
   const deleted = deletions.reduce((sum, { keys }) => sum + bytesWithin(byKey, keys, range, (key) => key), 0);
-  return [history, ...treesOf(segments, range.revision)].reduce(
-    (sum, versions) => sum + bytesWithin(byVersion, versions, range, (key) => ({ key, modRevision: 0 })),
-    deleted,
-  );
+  return deleted + bytesWithin(byVersion, history, range, beforeVersionsOf);
 }
 
-/** The size of the entries of a range that is not a single key, and sometimes of others in the same leaf. */
+/** The size of the versions that a range at an old revision takes from segments, or more. */
+export function segmentBytesIn(state: StoreState, op: RangeOp): number {
+  let bytes = 0;
+  for (const versions of treesOf(state.segments, op.revision)) {
+    bytes += bytesWithin(byVersion, versions, op, beforeVersionsOf);
+    // One leaf is little, but a narrow range may have one in each segment.
+    if (op.rangeEnd !== "\0") bytes += bytesOfLeaf(byVersion, versions, beforeVersionsOf(op.rangeEnd));
+  }
+  if (bytes === 0) return 0;
+  const deleted = state.deletions.reduce((sum, { keys }) => sum + keys.count, 0);
+  return Math.min(bytes, (countNow(state, op) + pastCount(state, op) + deleted) * VERSION_BYTES_MAX);
+}
+
+function beforeVersionsOf(key: Bytes): VersionKey {
+  return { key, modRevision: 0 };
+}
+
+/** The size of the leaves of a range that is not a single key, without the leaf that has its end. */
 function bytesWithin<T, K>(
   order: Order<T, K>,
   tree: Tree<T, K>,

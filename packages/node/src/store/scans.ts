@@ -2,7 +2,7 @@
 
 import { OwnPuts } from "./own-puts.ts";
 import { isFiltered, isLimitedFirst, orderOf } from "./range-order.ts";
-import { bytesIn, pastBytesIn } from "./reach.ts";
+import { bytesIn, pastBytesIn, segmentBytesIn } from "./reach.ts";
 import { pastSizeOf, sizeOf } from "./state.ts";
 import type { StoreState } from "./state.ts";
 import type { KeyRange, RangeOp, StoreOp } from "./types.ts";
@@ -68,7 +68,14 @@ function workOfRead(state: StoreState, own: OwnPuts, op: RangeOp): number {
   const { count, bytes } = own.within(op);
   const now = workOf(countNow(state, op) + count, bytesIn(state, op) + bytes);
   if (op.revision <= 0) return now;
-  const versions = now + workOf(pastCount(state, op), pastBytesIn(state, op));
+  const versions = now + workOf(pastCount(state, op), pastBytesIn(state, op)) + workInSegments(state, op);
   // See `countAt`.
   return endsEarly(op) ? Math.min(versions, workOf(changesSince(state, op.revision) + own.count, 0)) : versions;
+}
+
+/** Assumes versions of the average size, since counting them would read pages of each segment. */
+function workInSegments(state: StoreState, op: RangeOp): number {
+  const { segments } = state;
+  if (segments === null || segments.bytes === 0) return 0;
+  return workOf(segments.count, segments.bytes) * (segmentBytesIn(state, op) / segments.bytes);
 }

@@ -1,7 +1,7 @@
 /**
  * Converts the state to chunks of plain data, and back.
  *
- * The first chunk, the manifest, contains the small fields and the shape of each tree. Nearly each other chunk is a leaf: the same
+ * The first chunk, the manifest, contains the small fields and the shape of each tree. Nearly every other chunk is a leaf: the same
  * page, not a copy, and its entries may be only on the disk. So a snapshot takes hardly any memory, and two snapshots of one
  * store share the chunks that did not change in between (`===`). These need not be written to the disk again. `sent-chunks.ts`
  * has the forms in which other members receive them.
@@ -10,7 +10,7 @@
 import { InvariantViolation } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { sweptBy, sweptOf } from "./compact.ts";
-import { chunkCountOf, FORMAT, isManifest } from "./manifest.ts";
+import { checkedManifest, chunkCountOf, FORMAT } from "./manifest.ts";
 import type { Manifest, SegmentsManifest, TreeManifest, TreeName } from "./manifest.ts";
 import { byAttachment, byKey, byLease, byRevision, byVersion } from "./orders.ts";
 import type { Attachment, Change, Lease, Past } from "./orders.ts";
@@ -58,7 +58,7 @@ export function withChunksOf(state: StoreState, others: readonly Plain[]): reado
     ...small
   } = readyToSave(state);
   const chunks = new ChunkWriter();
-  // In the order of TREES.
+  // In the order of the chunks.
   const trees = {
     current: chunks.tree(current),
     history: chunks.tree(history),
@@ -124,13 +124,7 @@ function firstOf([run]: readonly Plain[]): Plain {
 
 /** @throws InvariantViolation if the chunks are not those of a store */
 export function fromChunks(chunks: readonly Plain[]): StoreState {
-  const [manifest] = chunks;
-  if (manifest === undefined || !isManifest(manifest)) {
-    const formats = Object.values(FORMAT).join(" or ");
-    throw new InvariantViolation(
-      `a snapshot of a store begins with a manifest of format ${formats}; this one does not`,
-    );
-  }
+  const manifest = checkedManifest(chunks[0] ?? null);
   const { format: _, trees, segments: listed, ...small } = manifest;
   const wanted = chunkCountOf(manifest);
   if (wanted !== chunks.length) {
@@ -138,7 +132,7 @@ export function fromChunks(chunks: readonly Plain[]): StoreState {
   }
   const reader = new ChunkReader(chunks);
   const { isKeyValue, isPast, isChange } = entriesUpTo(small.revision);
-  // In the order of TREES.
+  // In the order of the chunks.
   const current = reader.tree("current", trees.current, byKey, isKeyValue);
   const history = reader.tree("history", trees.history, byVersion, isPast);
   const changes = reader.tree("changes", trees.changes, byRevision, isChange);

@@ -23,7 +23,7 @@ export type Deletion = { readonly revision: number; readonly sub: number; readon
  * - swept: the compacted revision up to which hidden versions are removed: `compacted`, or less while some are left
  * - current: the current version of each key
  * - history: the versions of keys that were replaced or deleted after `swept`, except for those in `segments`
- * - segments: null until the history is large. From then on they get the replaced versions, but never a deleted one
+ * - segments: null until the history is large. From then on they get the replaced versions that fit, but never a deleted one
  * - changes: the changes of each revision from `swept` on
  * - deletions: see `deletions.ts`, the oldest first
  * - leases, attachments: the leases, and the keys that are deleted with each one

@@ -7,7 +7,8 @@ import { indexSizeOf } from "../index-size.ts";
 import { diskSizeOf, pagesOf, range, storeMachine } from "../index.ts";
 import type { StoreState } from "../index.ts";
 import { reachOf } from "../reach.ts";
-import { get, put } from "../testing/requests.ts";
+import { scanWorkOf } from "../scans.ts";
+import { del, get, put } from "../testing/requests.ts";
 import { run } from "../testing/run.ts";
 import { LEAF_BYTES_MAX } from "../tree/node.ts";
 import { joined, partsOf } from "../tree/shape.ts";
@@ -105,7 +106,21 @@ test("the estimates of memory and disk include them", () => {
   const [state, plain] = [written(commands), written(commands, Infinity)];
   const reach = (of: StoreState) => reachOf(of, get("\0", "\0", { revision: 2 }));
   expect([reach(state), diskSizeOf(state)]).toEqual([reach(plain), diskSizeOf(plain)]);
+  const work = (of: StoreState) => scanWorkOf(of, get("\0", "\0", { revision: 2 }));
+  expect(work(state)).toBe(work(plain));
   expect(indexSizeOf(state) / indexSizeOf(plain)).toBeCloseTo(1, 0);
+});
+
+test.each([
+  ["that still exist", []],
+  ["that were deleted", [del("z", "zz")]],
+])("the memory for a narrow range covers a version in each segment, of keys %s", (_, last) => {
+  const keys = Array.from({ length: 20 }, (_key, at) => `z${at}`);
+  const before = written([...scattered(2 * KEYS), ...keys.map((key) => put(key, VALUE.repeat(15)))]);
+  const state = written([...keys.flatMap((key) => [put(key, ""), ...scattered(SEGMENT)]), ...last], SEGMENT, before);
+  const reach = (key: string, end: string) => reachOf(state, get(key, end, { revision: before.revision }));
+  expect(reach("z", "zz")).toBeGreaterThan(keys.length * 15 * VALUE.length);
+  expect(reach("z5", "z6")).toBeLessThan(3 * LEAF_BYTES_MAX);
 });
 
 test("a filter is built in steps, and begun again if a snapshot has replaced its segment", () => {
@@ -133,4 +148,8 @@ test("snapshots share a filter, and one with a wrong filter is refused", () => {
   expect(() => storeMachine.fromChunks(chunks.with(at, { bits: "" }))).toThrow(
     `chunk ${at} of a snapshot should be the filter`,
   );
+});
+
+test("a snapshot of a later format is refused as such", () => {
+  expect(() => storeMachine.fromChunks([{ format: 4 }])).toThrow("a later version of quorate wrote this snapshot");
 });

@@ -29,8 +29,10 @@ export function segmentsOf(closed: readonly Segment[], open: Versions = EMPTY): 
 }
 
 /** A larger version has a page of its own, which is written only once in any tree. */
+export const VERSION_BYTES_MAX: number = LEAF_BYTES_MAX / 2;
+
 export function fitsSegment(past: Past): boolean {
-  return byVersion.bytesOf(past) <= LEAF_BYTES_MAX / 2;
+  return byVersion.bytesOf(past) <= VERSION_BYTES_MAX;
 }
 
 /** Adds a version that has just been replaced. */
