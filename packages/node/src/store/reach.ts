@@ -11,7 +11,7 @@ import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import { LEAF_BYTES_MAX } from "./tree/node.ts";
 import type { Order, Tree } from "./tree/node.ts";
-import { bytesBefore, bytesOfFirst, bytesOfLeaf, rank } from "./tree/read.ts";
+import { bytesBefore, bytesOfFirst, bytesOfLeaf, leafFor, rank } from "./tree/read.ts";
 import { sampledSum } from "./tree/sample.ts";
 import type { Bytes, KeyRange, KeyValue, RangeOp, StoreCommand, StoreOp } from "./types.ts";
 import { countNow, keyAt, pastCount } from "./versions.ts";
@@ -135,7 +135,7 @@ function bytesOf(kv: KeyValue | null): number {
   return kv === null ? 0 : byKey.bytesOf(kv);
 }
 
-/** The approximate size of a range's keys and values, or more, O(log n). */
+/** The approximate size of a range's keys and values, O(log n). It is too small by at most `LEAF_BYTES_MAX`. */
 export function bytesIn(state: StoreState, range: KeyRange): number {
   if (range.rangeEnd === "") return bytesOf(keyOf(state, range.key));
   return bytesWithin(byKey, state.current, range, (key) => key);
@@ -164,13 +164,18 @@ function beforeVersionsOf(key: Bytes): VersionKey {
   return { key, modRevision: 0 };
 }
 
-/** The size of the leaves of a range that is not a single key, without the leaf that has its end. */
+/** The size of the leaves of a range that is not a single key. The leaf with its end only counts for a large value in the range. */
 function bytesWithin<T, K>(
   order: Order<T, K>,
   tree: Tree<T, K>,
   { key, rangeEnd }: KeyRange,
   boundOf: (key: Bytes) => K,
 ): number {
-  const bytes = rangeEnd === "\0" ? tree.bytes : bytesBefore(order, tree, boundOf(rangeEnd));
-  return Math.max(0, bytes - bytesBefore(order, tree, boundOf(key)));
+  const [from, end] = [boundOf(key), boundOf(rangeEnd)];
+  const before = bytesBefore(order, tree, from);
+  if (rangeEnd === "\0") return tree.bytes - before;
+  const { firsts, bytes } = leafFor(order, tree, end);
+  const isWithin = (first: K): boolean => order.compare(from, first) <= 0 && order.compare(first, end) < 0;
+  const large = bytes > LEAF_BYTES_MAX && firsts.every(isWithin) ? bytes : 0;
+  return Math.max(0, bytesBefore(order, tree, end) - before) + large;
 }

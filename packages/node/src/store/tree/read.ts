@@ -66,7 +66,8 @@ export function bytesOfLeaves<T, K>(order: Order<T, K>, tree: Tree<T, K>, keys: 
   return [...leaves].reduce((sum, { bytes }) => sum + bytes, 0);
 }
 
-function leafFor<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): Leaf<T, K> {
+/** The leaf that has this key, or would have it. It is not read. */
+export function leafFor<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): Leaf<T, K> {
   let node = tree;
   while ("children" in node) node = itemAt(node.children, partOf(order, node.firsts, key));
   return node;
