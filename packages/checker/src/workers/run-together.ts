@@ -1,6 +1,5 @@
 /** Explores one spec with several threads. */
 
-import { setFlagsFromString } from "node:v8";
 import { strayTimeout } from "../cluster/timers.ts";
 import { isComplete } from "../run.ts";
 import type { Progress, RunResult } from "../run.ts";
@@ -10,14 +9,6 @@ import { blameUncaught } from "../uncaught.ts";
 import { errorOf, moduleAt, startThread } from "./thread.ts";
 import { Coordinator, NOT_CALLED } from "./coordinator.ts";
 import type { Task, TaskMessage } from "./task.ts";
-
-/**
- * The threads keep all processors busy, so garbage collection delays them more than it delays a single search, which leaves it
- * to other processors. In megabytes: the space for young objects, which is as large as it may get from the start, and the old
- * objects before V8 first looks for garbage among them.
- */
-const YOUNG_SPACE = 16;
-const OLD_SPACE = 256;
 
 /**
  * Runs a spec as `run` does, with the states divided among `workers` threads.
@@ -42,9 +33,6 @@ export async function runTogether(
   // Ctrl-C may have come before.
   if (signal.aborted) stop();
   const progress: Progress[] = [];
-  // For the threads that start from now on.
-  setFlagsFromString(`--min-semi-space-size=${YOUNG_SPACE}`);
-  setFlagsFromString(`--initial-old-space-size=${OLD_SPACE}`);
   const threads = Array.from({ length: workers }, (_, part) =>
     startThread(moduleAt("./explore-thread.ts", import.meta.url), {
       ...work,

@@ -1,22 +1,16 @@
 /** Starts the command's threads, and passes their errors on to the user. */
 
-import { setFlagsFromString } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { reserveForJson } from "../report/stdout.ts";
 import type { RunResult } from "../run-result.ts";
+import { setUpForThread } from "./v8-settings.ts";
 
 /** An error in the form in which a thread sends it. */
 export type Failure =
   | { readonly type: "user-error"; readonly message: string; readonly exitCode: ExitCode }
   | { readonly type: "error"; readonly message: string };
-
-/**
- * The space for young objects that a thread begins with, in MB. By default V8 begins with 1, and goes back to that after each model.
- * A search soon needs the 16 that are the most, and V8 would collect garbage many times before.
- */
-const YOUNG_MB = 16;
 
 /** Sends what a spec prints to standard error, also in threads, since a program reads standard output. */
 export function logToStderr(): void {
@@ -25,8 +19,7 @@ export function logToStderr(): void {
 
 /** Starts a thread with a module of this command, which reads `data` from its `workerData`. */
 export function startThread(module: URL, data: object = {}, env: NodeJS.ProcessEnv = process.env): Worker {
-  // Has no effect on threads that run already.
-  setFlagsFromString(`--min-semi-space-size=${YOUNG_MB}`);
+  setUpForThread();
   return new Worker(new URL("../../bin/thread.mjs", import.meta.url), {
     env,
     workerData: { ...data, module: module.href },
