@@ -19,7 +19,7 @@ import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
-import { briefly, modelJobs, mutantJobs, workFor } from "../gate/jobs.ts";
+import { briefly, jobTitle, modelJobs, mutantJobs, workFor } from "../gate/jobs.ts";
 import type { Job, JobResult } from "../gate/jobs.ts";
 import { reportInterruption, reportMutant } from "./mutants-command.ts";
 import { Pool } from "../gate/pool.ts";
@@ -33,6 +33,7 @@ import { reportSaved, saveTraces, shareTraceFolder } from "./traces.ts";
 export interface GateOptions extends ShardOptions {
   readonly specs?: string;
   readonly full?: true;
+  readonly grep?: readonly RegExp[];
 }
 
 /** Runs the gate over the specs in a folder, by default the nearest `specs` folder. */
@@ -42,7 +43,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   const folder = options.specs ?? findRoot(".");
   const pool = new Pool();
   const isFull = options.full === true;
-  const jobs: Job[] = [];
+  const all: Job[] = [];
   // One of them must not hide the results of all others.
   const unloadable: { readonly files: SpecFiles; readonly error: UserError }[] = [];
   for (const files of listSpecs(folder)) {
@@ -50,8 +51,8 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
       plain.note(`quorate-check: warning: ${files.name} has no manifest.json, so its counts are not checked.`);
     }
     try {
-      for (const job of await modelJobs(files, isFull)) jobs.push(job);
-      for (const job of await mutantJobs(files, "zoo")) jobs.push(job);
+      for (const job of await modelJobs(files, isFull)) all.push(job);
+      for (const job of await mutantJobs(files, "zoo")) all.push(job);
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
       // The others may take long.
@@ -62,8 +63,9 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   for (const file of await straySpecs(folder)) {
     plain.note(`quorate-check: warning: the gate does not run ${file}. Name it spec.ts, in a folder of its own.`);
   }
-  if (jobs.length + unloadable.length === 0)
-    throw new UserError(EXIT.load, `No spec below ${folder} has a gate model.`);
+  if (all.length + unloadable.length === 0) throw new UserError(EXIT.load, `No spec below ${folder} has a gate model.`);
+  const jobs = all.filter((job) => options.grep?.some((pattern) => pattern.test(jobTitle(job))) ?? true);
+  if (jobs.length + unloadable.length === 0) throw noMatch(all);
 
   const faults = unloadable.map(({ files: { name, specFile }, error }): Work => {
     return { title: name, cost: 0, spec: name, file: specFile, loadError: error.message };
@@ -88,12 +90,21 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   if (signal.aborted) return reportInterruption(console, codes, run.indices.length);
   const good = codes.filter((code) => code === EXIT.ok).length;
   const { green, red } = console.colors;
-  const gate = run.of === "" ? "The gate" : `The gate's ${run.of}`;
+  const whole = jobs.length === all.length ? "The gate" : "The selection";
+  const gate = run.of === "" ? whole : `${whole}'s ${run.of}`;
   const due = run.indices.length;
   const verdict = good === due ? green(`${gate} holds`) : red(`${gate} does not hold`);
   const seconds = ((performance.now() - started) / 1000).toFixed(1);
   console.report(`\n${verdict}: ${good} of ${due} models and mutants came out as expected, in ${seconds} s.`);
+  if (jobs.length < all.length)
+    console.report(`--grep left out ${all.length - jobs.length} of the gate's ${all.length}.`);
   return gravest(codes);
+}
+
+function noMatch(jobs: readonly Job[]): UserError {
+  const examples = ["model", "mutant"].flatMap((kind) => jobs.find(({ type }) => type === kind) ?? []);
+  const names = examples.map((job) => `"${jobTitle(job)}"`).join(" or ");
+  return new UserError(EXIT.usage, `--grep matches no model or mutant of the gate. A name looks like ${names}.`);
 }
 
 function reportJob(console: Console, job: Job, end: JobEnd, specs: string | undefined): Verdict {

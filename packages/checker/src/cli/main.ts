@@ -1,6 +1,6 @@
 /** Reads the command line, calls the commands, and turns errors into exit codes. */
 
-import { Command, CommanderError, InvalidArgumentError, Option } from "commander";
+import { Command, CommanderError, Option } from "commander";
 import { didYouMean } from "@quorate/core/words";
 import { SpecError } from "../values/purity.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -8,6 +8,7 @@ import type { ExitCode } from "../exit.ts";
 import { compareCommand } from "./compare-command.ts";
 import type { CompareOptions } from "./compare-command.ts";
 import type { ExploreOptions } from "./explore-command.ts";
+import { collect, duration, natural, patterns, portNumber, positive, workers } from "./flag-values.ts";
 import { gateCommand } from "./gate-command.ts";
 import type { GateOptions } from "./gate-command.ts";
 import { initCommand } from "./init-command.ts";
@@ -39,9 +40,6 @@ Exit codes:
   2 a limit was hit     64 wrong usage         75 the spec threw, is not pure, or assumes too much
   150 a spec could not be loaded               153 system error`;
 
-/** Each worker has its own copy of the engine and its caches. */
-const WORKERS_MAX = 64;
-
 /** The commands that do several models or mutants; the gate is the program itself. */
 const DIVISIBLE: readonly string[] = ["npx quorate-check", "run", "mutants"];
 
@@ -55,18 +53,23 @@ const program = new Command("npx quorate-check")
   .helpCommand("help [command]", "show a command's arguments and flags")
   .addOption(new Option("--specs <folder>", "folder of the specs (default: the folder specs, here or above)"))
   .option("--shard <part/parts>", "do only this part of all models and mutants, for example 2/5", readShard)
+  .option(
+    "--grep <pattern>",
+    "do only the gate's models and mutants whose names match this regular expression",
+    patterns,
+  )
   .option("--full", "explore all models of the gate in full, also where it would reduce them")
   .option("--results <file>", "save the results in this file, for `quorate-check merge`")
   .option("--junit <file>", "save the results in this file, in the format of JUnit, for a CI server")
   .hook("preAction", (_program, command) => {
-    const { shard, results, full, junit } = command.optsWithGlobals<GateOptions>();
+    const { shard, results, full, grep, junit } = command.optsWithGlobals<GateOptions>();
     rejectInputAsOutput(command.optsWithGlobals<OutputFiles>(), command.name(), command.args);
     if (command.opts<{ json?: true }>().json) logToStderr();
     if (junit !== undefined && ![...DIVISIBLE, "merge"].includes(command.name())) {
       throw new UserError(EXIT.usage, `--junit is for the gate, run, mutants and merge, not for ${command.name()}.`);
     }
-    if (full !== undefined && command !== program) {
-      throw new UserError(EXIT.usage, `--full is for the gate, not for ${command.name()}.`);
+    if ((full ?? grep) !== undefined && command !== program) {
+      throw new UserError(EXIT.usage, `${full ? "--full" : "--grep"} is for the gate, not for ${command.name()}.`);
     }
     if ((shard === undefined && results === undefined) || DIVISIBLE.includes(command.name())) return;
     throw new UserError(
@@ -347,47 +350,4 @@ function noSuchCommand(word: string, specs: string | undefined): UserError {
   const advice =
     near === "" ? ` The commands are ${names.join(", ")}; \`${commandLine(["run", word], specs)}\` runs a spec.` : near;
   return new UserError(EXIT.usage, `There is no command ${word}.${advice}`);
-}
-
-function collect(value: string, before: readonly string[] = []): readonly string[] {
-  return [...before, value];
-}
-
-function natural(text: string): number {
-  const value = Number(text);
-  if (!/^\d+$/.test(text) || !Number.isSafeInteger(value))
-    throw new InvalidArgumentError("It must be an integer, 0 or more.");
-  return value;
-}
-
-function positive(text: string): number {
-  const value = Number(text);
-  if (!/^\d+$/.test(text) || !Number.isSafeInteger(value) || value === 0) {
-    throw new InvalidArgumentError("It must be a positive integer.");
-  }
-  return value;
-}
-
-function portNumber(text: string): number {
-  const value = Number(text);
-  if (!/^\d+$/.test(text) || value > 65_535) throw new InvalidArgumentError("It must be an integer from 0 to 65535.");
-  return value;
-}
-
-/** Milliseconds from `500ms`, `60s`, `5m` or `1h`. */
-function duration(text: string): number {
-  const [, amount, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(text) ?? [];
-  if (amount === undefined || unit === undefined) {
-    throw new InvalidArgumentError("It must be a number with its unit, such as 500ms, 60s, 5m or 1h.");
-  }
-  return Number(amount) * ({ ms: 1, s: 1_000, m: 60_000, h: 3_600_000 }[unit] ?? 1);
-}
-
-function workers(text: string): number {
-  const value = Number(text);
-  if (!/^\d+$/.test(text) || value < 1 || value > WORKERS_MAX)
-    throw new InvalidArgumentError(
-      `It must be an integer from 1 to ${WORKERS_MAX}; more than processors is no faster.`,
-    );
-  return value;
 }

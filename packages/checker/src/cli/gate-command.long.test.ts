@@ -1,0 +1,42 @@
+import { afterAll, expect, onTestFinished, test } from "vitest";
+import { EXIT } from "../exit.ts";
+import { Workplace } from "../testing/workplace.ts";
+
+const workplace = new Workplace();
+afterAll(() => workplace.remove());
+
+const namesIn = ({ stdout }: { stdout: string }) =>
+  [...stdout.matchAll(/^(?:ok|FAIL) +(mutant \S+ of \S+|\S+)/gm)].map(([, name]) => name);
+
+test("--grep does the models and mutants that match any pattern, and does not call that the gate", async () => {
+  const whole = await workplace.check();
+  const all = namesIn(whole);
+  const [model, mutant] = [all[0], all.find((name) => name?.startsWith("mutant "))];
+  const some = await workplace.check("--grep", `^${model}$`, "--grep", `^${mutant}$`);
+  expect(namesIn(some)).toEqual([model, mutant]);
+  expect(some.stdout).toContain("The selection holds: 2 of 2");
+  expect(some.stdout).toContain(`--grep left out ${all.length - 2} of the gate's ${all.length}.`);
+  expect(some.code).toBe(EXIT.ok);
+  expect(whole.stdout).not.toContain("--grep");
+});
+
+test.each([
+  [["--grep", "raft"], '--grep matches no model or mutant of the gate. A name looks like "locks/'],
+  [["--grep", "*"], "and .* for any text"],
+  [["mutants", "--grep", "locks"], "--grep is for the gate, not for mutants."],
+])("%j is wrong usage", async (words, text) => {
+  expect(await workplace.check(...words)).toMatchObject({ code: EXIT.usage, stderr: expect.stringContaining(text) });
+});
+
+test("--grep does not hide a spec that can't be loaded, whose names are unknown", async () => {
+  const own = new Workplace();
+  onTestFinished(() => own.remove());
+  own.write("specs/broken/spec.ts", 'throw new Error("broken");');
+  expect((await own.check("--grep", "^locks")).code).toBe(EXIT.load);
+});
+
+test("parts of different selections are not joined", async () => {
+  await workplace.check("--shard", "1/2", "--results", "one.json");
+  await workplace.check("--shard", "2/2", "--results", "two.json", "--grep", "^mutant");
+  expect((await workplace.check("merge", "one.json", "two.json")).stderr).toContain("not parts of the same whole");
+});
