@@ -1,7 +1,8 @@
 /**
  * `npm run bench` measures the checker's speed and memory, and the speed of Raft's steps. Machines are noisy: compare the
  * ratios, which come from one run. `npm run bench checker`, `search`, `threads`, `symmetry`, `reductions`, `gate` and
- * `raft` each run one part. `npm run bench largest` is only run if it is named, since it may take an hour.
+ * `raft` each run one part. Two parts only run if they are named: `largest` may take an hour, and `release` installs the first release
+ * to compare with it.
  */
 
 import { argv, stderr } from "node:process";
@@ -9,6 +10,7 @@ import { benchChecker } from "./checker.ts";
 import { benchGate } from "./gate.ts";
 import { benchRaft } from "./raft.ts";
 import { benchLargest, benchReductions } from "./reductions.ts";
+import { benchRelease } from "./release.ts";
 import { benchSearch } from "./search.ts";
 import { benchSymmetry } from "./symmetry.ts";
 import { benchThreads } from "./threads.ts";
@@ -26,15 +28,18 @@ const SECTIONS: { readonly [name: string]: () => Promise<boolean> } = {
   },
   symmetry: benchSymmetry,
   reductions: benchReductions,
-  gate: benchGate,
+  gate: async () => {
+    await benchGate();
+    return true;
+  },
   raft: async () => {
     await benchRaft();
     return true;
   },
 };
 
-/** Those that take too long to run with the others. */
-const ON_REQUEST: typeof SECTIONS = { largest: benchLargest };
+/** Those that don't run with the others. */
+const ON_REQUEST: typeof SECTIONS = { largest: benchLargest, release: benchRelease };
 
 const known = [...Object.keys(SECTIONS), ...Object.keys(ON_REQUEST)];
 const asked = argv.slice(2);

@@ -1,6 +1,6 @@
 /**
  * One measurement, in its own process so that it shares neither memory nor compiled code. Explores a model of a manifest with
- * the engine, as `quorate-check run` does, with two threads, or with the naive explorer, and prints the result as JSON.
+ * the engine, as `quorate-check run` does, or with the naive explorer, and prints the result as JSON.
  */
 
 import { argv, cpuUsage, resourceUsage, stdout } from "node:process";
@@ -10,7 +10,6 @@ import { readManifest, select } from "@quorate/checker/src/catalog/catalog.ts";
 import { loadSpec } from "@quorate/checker/src/catalog/load.ts";
 import { modelSetting } from "@quorate/checker/src/catalog/settings.ts";
 import { engineMaker } from "@quorate/checker/src/workers/fresh-engine.ts";
-import { runTogether } from "@quorate/checker/src/workers/run-together.ts";
 import { roomFor } from "@quorate/checker/src/run-spec.ts";
 import type { RunResult } from "@quorate/checker";
 import type { Measurement } from "./measurement.ts";
@@ -26,7 +25,7 @@ const spec = await loadSpec(files);
 const { parameters, expect } = modelSetting(spec, readManifest(files), files.name, model);
 const limits = roomFor(expect);
 
-const measurements = { naive: measureNaive, threads: measureThreads, engine: measureEngine };
+const measurements = { naive: measureNaive, engine: measureEngine };
 const measured = await measurements[explorer as keyof typeof measurements]();
 stdout.write(`${JSON.stringify(measured)}\n`);
 
@@ -48,14 +47,6 @@ async function measureEngine(): Promise<Measurement> {
   const warm = more.length === 0 ? {} : { warmSeconds: Math.min(...more) };
   const counts = { distinct, generated, depth, verdict, calls };
   return { ...counts, seconds, ...warm, processorSeconds, startBytes, peakBytes, ...memory };
-}
-
-async function measureThreads(): Promise<Measurement> {
-  const startBytes = resourceUsage().maxRSS * 1024;
-  const work = { title: word, files, parameters, limits };
-  const result = await runTogether(work, 2, () => {}, new AbortController().signal);
-  const { distinct, generated, depth, verdict, seconds } = result;
-  return { distinct, generated, depth, verdict, seconds, startBytes, peakBytes: resourceUsage().maxRSS * 1024 };
 }
 
 function measureNaive(): Measurement {

@@ -42,7 +42,7 @@ export interface Proposals {
  * @param variables environment variables for the process
  */
 export async function measure(
-  explorer: "engine" | "threads" | "naive",
+  explorer: "engine" | "naive",
   model: string,
   moreRuns?: number,
   variables: NodeJS.ProcessEnv = {},

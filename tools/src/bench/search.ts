@@ -4,7 +4,7 @@ import { measure } from "./measurement.ts";
 import { print, row } from "./print.ts";
 
 /** A model with many messages and a simple property, and one with all properties of Raft. */
-const MODELS = ["reference/paxos-register:4-clients", "raft/replication:two-terms-announced"];
+export const MODELS: readonly string[] = ["reference/paxos-register:4-clients", "raft/replication:two-terms-announced"];
 /** Linux and glibc then use large pages for large tables, if the system gives them on request. */
 const LARGE_PAGES = { GLIBC_TUNABLES: "glibc.malloc.hugetlb=1" };
 /** All figures of a model take turns, and the fastest run counts. */
