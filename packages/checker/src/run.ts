@@ -104,7 +104,11 @@ export async function run(
     const now = performance.now();
     // A search that was loaded has had its time from then on.
     const spent = limits.checkpoint === undefined ? now - started : 0;
-    const own = { ...bounds, millisecondsMax: (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - spent };
+    const own = {
+      ...bounds,
+      isBrief: true,
+      millisecondsMax: (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - spent,
+    };
     const call = { started: now, limits: own, onProgress: () => {}, signal };
     return (await search(variant, open(variant, limits.seed, false), call)).result;
   });

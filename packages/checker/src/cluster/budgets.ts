@@ -78,6 +78,11 @@ export class ConditionsTable {
     return this.#mayCrash[node] === true ? this.line(name) : NEVER;
   }
 
+  /** Whether `spend` would find something left. */
+  isLeft(conditions: number, { name, budget }: BudgetLine): boolean {
+    return budget === "unlimited" || (this.table.value(conditions).left[name] ?? 0) > 0;
+  }
+
   /** The conditions after one use of a budget in `conditions`, or ABSENT if nothing is left of it. */
   spend(conditions: number, { name, budget, spent }: BudgetLine): number {
     if (budget === "unlimited") return conditions;
@@ -102,7 +107,8 @@ export class ConditionsTable {
   }
 
   withTimeLeft(conditions: number, timeLeft: TimeLeft): number {
-    return this.table.intern({ ...this.table.value(conditions), timeLeft });
+    const before = this.table.value(conditions);
+    return this.table.intern({ ...before, timeLeft }, before);
   }
 
   /** By node: whether it is on the first node's side of the partition; null if there is none. */

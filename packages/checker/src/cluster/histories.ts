@@ -126,11 +126,13 @@ export class Histories {
 
   #observe(histories: number, outcome: number): number {
     const from = histories * this.count;
+    let isHeard = false;
     for (let index = 0; index < this.count; index++) {
       const history = this.words[from + index] as number;
       this.#words[index] = this.#paused.includes(index) ? history : this.#observeOne(index, history, outcome);
+      isHeard ||= this.#words[index] !== history;
     }
-    const after = this.idOf(this.#words, 0);
+    const after = isHeard ? this.idOf(this.#words, 0) : histories;
     this.#after.add(histories, outcome, after);
     return after;
   }
@@ -178,7 +180,7 @@ export class Histories {
     const call = (history: unknown, what: unknown): unknown =>
       steps === null ? observer.observe(history, what as NodeEvent<Signature>) : steps.add(history, what);
     const observed = this.#call(reader, inputs, call);
-    return observed === before ? earlier : internResult(reader, inputs, table, observed);
+    return observed === before ? earlier : internResult(reader, inputs, table, observed, before);
   }
 
   #call<I extends readonly unknown[]>(reader: string, inputs: I, call: (...inputs: I) => unknown): unknown {

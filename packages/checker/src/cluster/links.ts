@@ -73,8 +73,9 @@ class Link {
   append(queue: number, envelope: number): number {
     const known = this.#appended.get(queue, envelope);
     if (known !== ABSENT) return known;
-    const next = this.table.intern([...this.table.value(queue), this.#envelopes.value(envelope)]);
+    const next = this.table.internOfFrozen([...this.table.value(queue), this.#envelopes.value(envelope)]);
     this.#appended.add(queue, envelope, next);
+    this.#heads.set(next, queue === EMPTY ? envelope : this.head(queue));
     return next;
   }
 
@@ -89,7 +90,8 @@ class Link {
   tail(queue: number): number {
     const known = this.#tails.get(queue);
     if (known !== ABSENT) return known;
-    const tail = this.table.intern(this.table.value(queue).slice(1));
+    // V8 takes ten times as long to slice a frozen list as to copy it.
+    const tail = this.table.internOfFrozen([...this.table.value(queue)].slice(1));
     this.#tails.set(queue, tail);
     return tail;
   }

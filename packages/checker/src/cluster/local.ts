@@ -93,7 +93,7 @@ export function eventOf(
   return { type: "input", input: happening, node, effects, state, disk };
 }
 
-/** The result of `happening` in `local`, or null if it can't happen there. */
+/** The result of `happening` in `local`, which is deeply frozen, or null if it can't happen there. */
 export function change(context: NodeContext, local: Local, happening: Happening): Change | null {
   const { node } = context;
   switch (happening.type) {
@@ -101,7 +101,7 @@ export function change(context: NodeContext, local: Local, happening: Happening)
       if (local.status !== "down") return null;
       const { disk } = local;
       const step = context.call("start", disk, [disk], (given) => node.protocol.start(node.config, given));
-      const before = { timers: [], behind: { disk, unwritten: [] }, durable: disk };
+      const before = { timers: [], behind: { disk, unwritten: [] }, memory: { durable: disk } };
       return settle(context, before, [], step);
     }
     case "persist":
@@ -122,7 +122,7 @@ export function change(context: NodeContext, local: Local, happening: Happening)
       if (fired === null && step.state === memory && step.effects.length === 0) return { local, released: [] };
       const timers = fired === null ? local.timers : local.timers.filter((timer) => timer !== fired);
       const behind = local.behind ?? { disk: memory.durable, unwritten: [] };
-      const before = { timers, behind, durable: memory.durable };
+      const before = { timers, behind, memory };
       return settle(context, before, [], step);
     }
   }
@@ -137,8 +137,8 @@ function persist(context: NodeContext, local: Local, steps: number): Change | nu
   const { durable: disk } = last;
   const effects = local.behind.unwritten.slice(0, steps).flatMap((written) => written.effects);
   const unwritten = local.behind.unwritten.slice(steps);
-  const step = stepped(context, memory, deepFreeze({ type: "persisted", durable: disk }));
-  const before = { timers, behind: { disk, unwritten }, durable: memory.durable };
+  const step = stepped(context, memory, Object.freeze({ type: "persisted", durable: disk }));
+  const before = { timers, behind: { disk, unwritten }, memory };
   return settle(context, before, effects, step);
 }
 
@@ -147,8 +147,12 @@ function stepped(context: NodeContext, memory: State<Signature>, input: Input<Si
   return context.call("step", memory.durable, [memory, input], (state, given) => protocol.step(config, state, given));
 }
 
-/** A running node before a step's result is applied: its timers, its disk, and its durable state in memory. */
-type Before = { readonly timers: readonly string[]; readonly behind: Behind; readonly durable: Plain };
+/** A running node before a step's result is applied: its timers, its disk, and its state in memory. */
+type Before = {
+  readonly timers: readonly string[];
+  readonly behind: Behind;
+  readonly memory: { readonly durable: Plain };
+};
 
 /** How often in a row a protocol may answer `persisted` with another durable state. */
 const ROUNDS_MAX = 100;
@@ -167,7 +171,8 @@ function settle(
 ): Change {
   const { disk, unwritten } = before.behind;
   const isSynchronous = context.persistence === "synchronous";
-  let { timers, durable } = before;
+  let { timers } = before;
+  let { durable } = before.memory;
   let released = releasedBefore;
   let step = first;
   for (let round = 0; round <= ROUNDS_MAX; round++) {
@@ -182,7 +187,7 @@ function settle(
     released = released.length === 0 ? effects : [...released, ...effects];
     if (memory.durable === durable) return { local: { status: "up", memory, timers, behind: null }, released };
     durable = memory.durable;
-    step = stepped(context, deepFreeze(memory), deepFreeze({ type: "persisted", durable }));
+    step = stepped(context, deepFreeze(memory, before.memory), Object.freeze({ type: "persisted", durable }));
   }
   const why = `it answers each persisted input with another durable state, ${ROUNDS_MAX} times in a row`;
   throw new EvaluationError(callName(context, "step"), new RangeError(why), encode(step.state));
@@ -199,12 +204,15 @@ function waitsForDisk(effect: Effect<Signature>): boolean {
   return effect.type === "output" || (effect.type === "send" && effect.after === "durable");
 }
 
+/** The same list if no effect changes it. */
 function timersAfter(timers: readonly string[], effects: readonly Effect<Signature>[]): readonly string[] {
-  if (!effects.some(({ type }) => type === "setTimer" || type === "clearTimer")) return timers;
-  const running = new Set(timers);
-  for (const effect of effects) {
-    if (effect.type === "setTimer") running.add(effect.timer);
-    if (effect.type === "clearTimer") running.delete(effect.timer);
+  let running = timers;
+  for (let index = 0; index < effects.length; index++) {
+    const effect = effects[index] as Effect<Signature>;
+    if (effect.type !== "setTimer" && effect.type !== "clearTimer") continue;
+    const isSet = effect.type === "setTimer";
+    if (running.includes(effect.timer) === isSet) continue;
+    running = isSet ? [...running, effect.timer].sort() : running.filter((timer) => timer !== effect.timer);
   }
-  return [...running].sort();
+  return running;
 }

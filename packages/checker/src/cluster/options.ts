@@ -50,8 +50,11 @@ class OptionsOfNode {
   #listOf: Int32Array = new Int32Array(64);
   /** The number of local states seen so far. */
   size = 0;
+  /** The budgets of all its choices so far; null for a choice that needs none. */
+  readonly budgets = new Set<BudgetLine | null>();
 
   push(choices: readonly Choice[]): void {
+    for (const { budget } of choices) this.budgets.add(budget);
     const local = this.size++;
     if (local === this.#listOf.length) this.#listOf = grown(this.#listOf);
     const key = choices.map(({ happening }) => happening).join();
@@ -76,8 +79,12 @@ export class NodeOptions {
   readonly #width: number;
   /** The nodes with an option in any local state seen so far, in ascending order. */
   #active: readonly number[] = [];
+  /** By conditions, see `activeIn`. */
+  #activeIn: (readonly number[])[] = [];
   /** The number of outcomes when local states were last looked for. Each new one, after the first, has an outcome. */
   #seen = 0;
+  /** By timer. */
+  readonly #timeouts = new Map<string, Choice | null>();
 
   /** @param persistence whether one flush may write several steps */
   constructor(outcomes: Outcomes, actions: ClusterActions, conditions: ConditionsTable, persistence?: Persistence) {
@@ -97,6 +104,20 @@ export class NodeOptions {
       for (let node = 0; node < locals.length; node++) this.#look(node);
     }
     return this.#active;
+  }
+
+  /** Those among them for which these conditions have a budget left. In most states of a search, none is left. */
+  activeIn(conditions: number): readonly number[] {
+    const { active } = this;
+    return this.#activeIn[conditions] ?? this.#withBudget(active, conditions);
+  }
+
+  #withBudget(nodes: readonly number[], conditions: number): readonly number[] {
+    const isLeft = (budget: BudgetLine | null): boolean =>
+      budget === null || this.#conditions.isLeft(conditions, budget);
+    return (this.#activeIn[conditions] = nodes.filter((node) =>
+      [...(this.#nodes[node] as OptionsOfNode).budgets].some(isLeft),
+    ));
   }
 
   /** A node's options in a local state that `active` has seen, as far as budgets allow them. */
@@ -146,7 +167,9 @@ export class NodeOptions {
     const known = this.#nodes[node] as OptionsOfNode;
     while (known.size < locals.size) {
       const choices = this.#choicesIn(locals.value(known.size), node);
+      const budgets = known.budgets.size;
       known.push(choices);
+      if (known.budgets.size > budgets) this.#activeIn = [];
       if (choices.length > 0 && !this.#active.includes(node)) this.#active = [...this.#active, node].sort(ascending);
     }
   }
@@ -173,13 +196,29 @@ export class NodeOptions {
   /** The running timers of a local state, even without a budget left. Timers with the budget 0 are not part of the model. */
   timeoutsIn(local: Local): readonly Choice[] {
     if (local.status !== "up") return [];
-    return local.timers.flatMap((timer) =>
-      this.#ifEver(this.#conditions.timeoutLine(timer), { type: "timeout", timer }, `timeout ${timer}`),
+    const choices: Choice[] = [];
+    for (let index = 0; index < local.timers.length; index++) {
+      const choice = this.#timeoutOf(local.timers[index] as string);
+      if (choice !== null) choices.push(choice);
+    }
+    return choices;
+  }
+
+  #timeoutOf(timer: string): Choice | null {
+    const known = this.#timeouts.get(timer);
+    if (known !== undefined) return known;
+    const [choice = null] = this.#ifEver(
+      this.#conditions.timeoutLine(timer),
+      { type: "timeout", timer },
+      `timeout ${timer}`,
     );
+    this.#timeouts.set(timer, choice);
+    return choice;
   }
 
   /** The possible next flushes with so many unwritten steps: of the oldest one, or of several. */
   #flushes(unwritten: number): readonly Choice[] {
+    if (unwritten === 0) return [];
     const most = this.#isGrouped ? unwritten : Math.min(1, unwritten);
     return Array.from({ length: most }, (_, index) =>
       this.#choice({ type: "persist", steps: index + 1 }, "persist", null),

@@ -70,7 +70,8 @@ export class RefinedParts {
   look(): "settled" | "grown" {
     const { histories } = this.#from.notes;
     const isRead = this.#determining.get(histories) !== ABSENT;
-    for (const refinement of this.refinements) {
+    for (let index = 0; index < this.refinements.length; index++) {
+      const refinement = this.refinements[index] as RefinementPredicate;
       if (!isRead) refinement.look();
       this.#parts |= refinement.parts;
     }

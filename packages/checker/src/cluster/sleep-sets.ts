@@ -99,7 +99,7 @@ export class SleepSets {
     this.#by.what = what;
     this.#by.outcome = outcome;
     this.#by.conditions = conditions;
-    this.#followPlaces();
+    if (this.now.asleep !== 0) this.#followPlaces();
     if (this.now.asleepOptions !== 0) this.#followOptions();
   }
 

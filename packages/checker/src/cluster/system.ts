@@ -445,7 +445,7 @@ export class ClusterSystem implements System, ClusterLayout {
 
   #nodeOptions(sink: Sink, conditions: number, sleeps: boolean): void {
     const { words, at } = this.from;
-    const { active } = this.#options;
+    const active = this.#options.activeIn(conditions);
     const { sleepers } = this.#writer;
     const asleep = sleeps ? this.from.notes.asleepOptions : 0;
     for (let which = 0; which < active.length; which++) {
@@ -474,7 +474,9 @@ export class ClusterSystem implements System, ClusterLayout {
       const made = words[at + this.clientAt + client] as number;
       const request = clients.next(client, made);
       if (request === ABSENT) continue;
-      for (const node of clients.nodesOf(client)) {
+      const nodes = clients.nodesOf(client);
+      for (let index = 0; index < nodes.length; index++) {
+        const node = nodes[index] as number;
         const outcome = this.outcomes.happen(node, words[at + node] as number, request);
         if (outcome === IMPOSSIBLE) continue;
         const action = this.#actions.request(request);

@@ -13,7 +13,7 @@ export class Canon {
     this.#table = new Table("a part of a state", hasher);
   }
 
-  /** The one frozen object for all values that are equal to this one. */
+  /** The one frozen object for all values that are equal to this one, which has to be deeply frozen. */
   of<T>(value: T): T {
     if (typeof value !== "object" || value === null) return value;
     return (this.#known.get(value) ?? this.#find(value)) as T;
@@ -25,7 +25,10 @@ export class Canon {
   }
 
   #find(value: object): unknown {
-    const found = this.#table.value(this.#table.intern(this.#withCanonicalParts(value)));
+    const table = this.#table;
+    const id =
+      value instanceof Uint8Array ? table.intern(value) : table.internOfFrozen(this.#withCanonicalParts(value));
+    const found = table.value(id);
     // A `Buffer` has methods that other byte strings lack.
     const canonical = (Object.getPrototypeOf(found) === Object.getPrototypeOf(value) ? found : value) as object;
     this.#known.set(value, canonical);
@@ -34,7 +37,6 @@ export class Canon {
   }
 
   #withCanonicalParts(value: object): object {
-    if (value instanceof Uint8Array) return value;
     if (Array.isArray(value)) {
       const items = value.map((item) => this.of<unknown>(item));
       return items.every((item, index) => item === value[index]) ? value : items;

@@ -54,14 +54,20 @@ export class Table<T> {
   /**
    * The id of `value`, which is frozen if it is new.
    *
+   * @param earlier an interned value from which it was made, see `deepFreeze`
    * @throws NotPlainError if it is not plain data
    * @throws ImpureError if an equal value has its fields in another order, and a function depends on that
    */
-  intern(value: T): number {
+  intern(value: T, earlier: unknown = null): number {
     const id = this.#locate(value);
-    if (id === ABSENT) return this.#add(value);
+    if (id === ABSENT) return this.#add(value, earlier);
     if (this.#isReordered) this.#hasher.fieldOrders.noteVariety(lastReordered);
     return id;
+  }
+
+  /** The same for a record or list that the engine has made of interned values, or of their parts. It freezes only that one. */
+  internOfFrozen(value: T & object): number {
+    return this.intern(value, Object.freeze(value));
   }
 
   /** The id of `value` if there is one, or ABSENT. @throws NotPlainError if it is not plain data */
@@ -116,10 +122,10 @@ export class Table<T> {
   }
 
   /** Adds the last value looked up. */
-  #add(value: T): number {
+  #add(value: T, earlier: unknown): number {
     const { lo, hi } = this.#hasher;
     const id = this.#values.length;
-    this.#values.push(deepFreeze(hasMetBytes() ? withOwnBytes(value) : value));
+    this.#values.push(deepFreeze(hasMetBytes() ? withOwnBytes(value) : value, earlier));
     this.lo[id] = lo;
     this.hi[id] = hi;
     this.#slots[this.#slot] = id + 1;

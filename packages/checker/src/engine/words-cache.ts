@@ -33,14 +33,13 @@ export class WordsCache {
     const slots = this.#slots;
     const { words, at } = cursor;
     const { words: wordsBefore, at: atBefore } = before;
-    let changes = 0;
     for (let index = 0; index < slots.length; index++) {
       const slot = slots[index] as number;
-      changes |= (words[at + slot] as number) ^ (wordsBefore[atBefore + slot] as number);
+      if (words[at + slot] === wordsBefore[atBefore + slot]) continue;
+      const place = this.#placeOf(cursor);
+      return this.#isAt(place) || this.#isAt(place + WORDS);
     }
-    if (changes === 0) return slots.length > 0;
-    const place = this.#placeOf(cursor);
-    return this.#isAt(place) || this.#isAt(place + WORDS);
+    return slots.length > 0;
   }
 
   add(cursor: Cursor): void {

@@ -41,7 +41,7 @@ import { Layout } from "./layout.ts";
 import type { FullState, Model, ModelState, Variables } from "./model.ts";
 import { ascending, Updates } from "./updates.ts";
 import type { Change, PlainUpdate } from "./updates.ts";
-import { modelView } from "./view.ts";
+import { givenSlots, modelView } from "./view.ts";
 
 /** One action with one choice of its parameters. */
 interface Instance {
@@ -100,6 +100,9 @@ export class ModelSystem implements System {
     this.#expanded = new ExpandedState(this.layout.slots);
     const recorder = new Recorder(hasher);
     const tuples = new Tuples();
+    const values = givenSlots(this.layout, recorder);
+    const view = (cursor: Cursor, readsWhole: () => boolean): ModelState<Variables> =>
+      modelView(this.layout, tuples, { recorder, cursor, readsWhole }, values);
     const updates = new Updates(this.layout, recorder, this.from);
     const options = {
       given: () => `the state ${show([this.describeState(this.from)])}`,
@@ -110,8 +113,7 @@ export class ModelSystem implements System {
       choicesOf(definition.exists).map((choice) => {
         const name = `action ${this.actions[action]}${Object.keys(choice).length > 0 ? ` of ${encode(choice)}` : ""}`;
         const given = named(`the choice of action ${this.actions[action]}`, deepFreeze(choice));
-        const readsWhole = (): boolean => changes.readsWhole;
-        const state = modelView(this.layout, tuples, { recorder, cursor: this.from, readsWhole });
+        const state = view(this.from, () => changes.readsWhole);
         const call = (): readonly PlainUpdate[] => {
           this.calls++;
           return updates.checked(givenAtOnce(definition.next(state, given)));
@@ -125,8 +127,6 @@ export class ModelSystem implements System {
     this.#parts = new Int32Array(this.#instances.length);
     this.#enabled = new Int32Array(Math.ceil(this.#instances.length / INSTANCES_A_WORD));
     const { constraint } = model.options;
-    const view = (cursor: Cursor, readsWhole: () => boolean): ModelState<Variables> =>
-      modelView(this.layout, tuples, { recorder, cursor, readsWhole });
     const predicates = predicatesOf(model.options, constraint, recorder, this, hasher.fieldOrders, view);
     this.refines = refinementsOf(model.options.refines, recorder, this, hasher.fieldOrders, view, abstractSystem);
     this.isSuspect = this.refines.length > 0;
@@ -372,7 +372,8 @@ export function abstractSystem(model: Model): ModelSystem {
   const { initial, actions } = model.options;
   return new ModelSystem(
     { ...model, options: { actions, ...(initial === undefined ? {} : { initial }) } },
-    new Hasher(),
+    // No report has the missing fields of an abstract model.
+    new Hasher(0, false),
     "the initial states of the model that it refines",
   );
 }

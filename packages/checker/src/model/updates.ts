@@ -80,7 +80,9 @@ export class Updates {
       const table = this.#layout.table(slot);
       const before = this.#from.words[this.#from.at + slot] as number;
       // Many actions return parts of the state as they are.
-      const id = this.#recorder.isGivenFor(table.value(before), value) ? before : table.intern(value);
+      const id = this.#recorder.isGivenFor(table.value(before), value)
+        ? before
+        : table.intern(value, table.value(before));
       slots.push(slot);
       ids.push(id);
       lo = (lo + (table.lo[id] as number)) | 0;

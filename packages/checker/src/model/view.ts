@@ -4,15 +4,29 @@ import type { Plain } from "@quorate/core";
 import { namedGetters } from "../engine/named.ts";
 import { ABSENT } from "../engine/pair-map.ts";
 import { MembershipRead, SlotRead } from "../engine/reads.ts";
+import type { Recorder } from "../engine/recorder.ts";
 import type { Tuples } from "../engine/tuples.ts";
-import { bagList, perEvaluation } from "../engine/views.ts";
+import { bagList, GivenValues, perEvaluation } from "../engine/views.ts";
 import type { ViewContext } from "../engine/views.ts";
 import { copyOf } from "../values/copy.ts";
 import type { Layout } from "./layout.ts";
 import type { ModelState, Variables } from "./model.ts";
 
+/** By slot, the values that all functions share. */
+export function givenSlots(layout: Layout, recorder: Recorder): readonly GivenValues<unknown>[] {
+  return Array.from(
+    { length: layout.slots },
+    (_, slot) => new GivenValues(recorder, (id) => recorder.give(layout.table(slot).value(id))),
+  );
+}
+
 /** The state at the cursor, for one function. */
-export function modelView(layout: Layout, tuples: Tuples, context: ViewContext): ModelState<Variables> {
+export function modelView(
+  layout: Layout,
+  tuples: Tuples,
+  context: ViewContext,
+  given: readonly GivenValues<unknown>[] = givenSlots(layout, context.recorder),
+): ModelState<Variables> {
   const { cursor, recorder } = context;
   const state = {};
   const define = (target: object, name: string, get: () => unknown): void => {
@@ -20,7 +34,8 @@ export function modelView(layout: Layout, tuples: Tuples, context: ViewContext):
   };
   const slotGetter = (slot: number): (() => unknown) => {
     const read = new SlotRead(cursor, slot);
-    return () => recorder.places.at(slot, recorder.give(layout.table(slot).value(recorder.take(read))));
+    const values = given[slot] as GivenValues<unknown>;
+    return () => recorder.places.at(slot, values.value(recorder.take(read)));
   };
   for (const place of layout.places) {
     const { name } = place;

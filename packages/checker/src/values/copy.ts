@@ -40,12 +40,17 @@ export function keptCopyOf(value: unknown): unknown {
 
 /**
  * Makes the kept copy of a frozen record from the kept copies of its parts. Records that have parts in common then need little time
- * and memory. The parts' copies still share nothing with each other.
+ * and memory. The parts' copies still share nothing with each other. Lists, such as an event's effects, are rarely in common.
  */
 export function keepCopyByParts(record: object): void {
   if (copies.has(record)) return;
   const copy: { [field: string]: unknown } = {};
-  for (const [field, part] of Object.entries(record).reverse()) copy[field] = keptCopyOf(part);
+  const fields = Object.keys(record);
+  for (let index = fields.length - 1; index >= 0; index--) {
+    const field = fields[index] as string;
+    const part = (record as { readonly [field: string]: unknown })[field];
+    copy[field] = Array.isArray(part) ? copyOf(part) : keptCopyOf(part);
+  }
   copies.set(record, copy);
 }
 
@@ -54,15 +59,15 @@ function copied(value: unknown, isReversed: boolean): unknown {
   if (Array.isArray(value)) {
     const items: unknown[] = [];
     for (let index = 0; index < value.length; index++) items.push(copied(value[index], isReversed));
-    return items;
+    // Without the room to grow, since many copies are kept.
+    return items.slice();
   }
   if (value instanceof Uint8Array) return copyOfBytes(value);
   if (!isPlainObject(value)) return value;
   const fields = Object.keys(value);
-  if (isReversed) fields.reverse();
   const copy: { [field: string]: unknown } = {};
   for (let index = 0; index < fields.length; index++) {
-    const field = fields[index] as string;
+    const field = fields[isReversed ? fields.length - 1 - index : index] as string;
     const part = copied((value as { readonly [field: string]: unknown })[field], isReversed);
     if (field === "__proto__") Object.defineProperty(copy, field, { value: part, enumerable: true, writable: true });
     else copy[field] = part;

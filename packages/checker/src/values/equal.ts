@@ -53,7 +53,8 @@ function areFieldsEqual(a: Fields, b: Fields, depth: number): boolean {
     // Every record inherits something under this name.
     if ((other === undefined || field === "__proto__") && !Object.hasOwn(b, field)) return false;
     if (order !== null && order[fields] !== field && reordered.at(-1) !== a) reordered.push(a);
-    if (!isEqualAt(a[field], other, depth)) return false;
+    const own = a[field];
+    if (own !== other && !isEqualAt(own, other, depth)) return false;
     fields++;
   }
   for (const _ in b) fields--;

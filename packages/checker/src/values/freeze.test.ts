@@ -1,15 +1,36 @@
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { randomPlain } from "../testing/random-plain.ts";
+import { copyOf } from "./copy.ts";
 import { encode } from "./encode.ts";
 import { deepFreeze } from "./freeze.ts";
 
+const isFrozen = (value: unknown): boolean =>
+  typeof value !== "object" ||
+  value === null ||
+  value instanceof Uint8Array ||
+  (Object.isFrozen(value) && Object.values(value).every(isFrozen));
+
+test("a value is deeply frozen whatever the earlier one was, also an equal one", () => {
+  fc.assert(
+    fc.property(randomPlain, randomPlain, (one, other) => {
+      const earlier = deepFreeze({ same: one, equal: one, changed: one, list: [one, one] });
+      const value = { same: one, equal: copyOf(one), changed: other, list: [one, copyOf(one), copyOf(other)] };
+      return isFrozen(deepFreeze(value, earlier));
+    }),
+  );
+});
+
+test("parts that the earlier value has at the same place are not read", () => {
+  const ownKeys = vi.fn(Reflect.ownKeys);
+  const part = new Proxy({ n: 1 }, { ownKeys });
+  const earlier = deepFreeze({ record: { part }, list: [part] });
+  ownKeys.mockClear();
+  deepFreeze({ record: { part }, list: [part] }, earlier);
+  expect(ownKeys).not.toHaveBeenCalled();
+});
+
 test("everything except byte strings is deeply frozen, and nothing is changed", () => {
-  const isFrozen = (value: unknown): boolean =>
-    typeof value !== "object" ||
-    value === null ||
-    value instanceof Uint8Array ||
-    (Object.isFrozen(value) && Object.values(value).every(isFrozen));
   fc.assert(
     fc.property(randomPlain, (value) => {
       const before = encode(value);

@@ -204,8 +204,14 @@ function differing<I extends readonly unknown[], T>(
 }
 
 /** Interns a result of `functionName`. If it is not plain, that function is reported. */
-export function internResult<T>(functionName: string, inputs: readonly unknown[], table: Table<T>, result: T): number {
-  return attempt(functionName, inputs, () => table.intern(result));
+export function internResult<T>(
+  functionName: string,
+  inputs: readonly unknown[],
+  table: Table<T>,
+  result: T,
+  earlier: unknown = null,
+): number {
+  return attempt(functionName, inputs, () => table.intern(result, earlier));
 }
 
 /**
@@ -219,9 +225,10 @@ export function internChecked<T>(
   table: Table<T>,
   made: T,
   result: unknown,
+  earlier: unknown = null,
 ): number {
   try {
-    return table.intern(made);
+    return table.intern(made, earlier);
   } catch (error) {
     if (error instanceof NotPlainError) attempt(functionName, inputs, () => encode(result));
     throw blamed(functionName, inputs, error);

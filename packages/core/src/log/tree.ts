@@ -69,8 +69,8 @@ export function entryIn<E extends Plain>(tree: Tree<E>, start: number, position:
 /** Adds the entries from the position `from` up to, but not including, `end` to `into`. All must be in the node. */
 export function collect<E extends Plain>({ tree, start, span }: Placed<E>, from: number, end: number, into: E[]): void {
   if ("entries" in tree) {
-    // oxlint-disable-next-line spread/arguments -- a node has a few dozen at most
-    into.push(...tree.entries.slice(from - start, end - start));
+    // Not with `slice`, which is slow on a list that the checker has frozen.
+    for (let at = from; at < end; at++) into.push(tree.entries[at - start] as E);
     return;
   }
   for (let slot = slotOf(from, span); slot * span < end; slot++) {
