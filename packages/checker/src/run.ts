@@ -31,7 +31,9 @@ import { reasonOf, settingUp, SubjectError } from "./subject-error.ts";
 import { ClusterSystem } from "./cluster/system.ts";
 import { symmetryReduction } from "./symmetry/index.ts";
 import type { SymmetryReduction } from "./symmetry/index.ts";
+import { forgetCopies } from "./values/copy.ts";
 import { NotPlainError } from "./values/encode.ts";
+import { forgetFrozen } from "./values/freeze.ts";
 import { lastCall } from "./values/purity.ts";
 import { ordersOf } from "./workers/compared-orders.ts";
 import { SharedSearch } from "./workers/share.ts";
@@ -282,6 +284,8 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     ...(disk !== null && disk.faults.length > 0 ? { fileFaults: disk.faults } : {}),
   };
   keepEngineWarm(subject.kind);
+  forgetCopies();
+  forgetFrozen();
   // The process may only have been paused.
   return { result, forget: () => (isLate ? null : (checkpoints?.remove() ?? null)) };
 }

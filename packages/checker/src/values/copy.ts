@@ -25,7 +25,12 @@ export function withOrders<T>(value: T, orderOf: (fields: readonly string[]) => 
   return Object.fromEntries(order.map((field) => [field, parts.get(field)])) as T;
 }
 
-const copies = new WeakMap<object, unknown>();
+let copies = new WeakMap<object, unknown>();
+
+/** Call it after a search. V8 keeps dead entries until it collects old garbage, and they slow the next search. */
+export function forgetCopies(): void {
+  copies = new WeakMap();
+}
 
 /**
  * The same, but made once for each frozen value, since one state is the input of many calls. If a function changes the copy,

@@ -5,9 +5,14 @@ import { DEPTH_MAX, faultOf } from "./encode.ts";
  * are left out, since visiting them is as fast as a look-up; so is each outermost value, since other states don't share it,
  * and each part that replaces one of an earlier value, since the next value is compared with it in turn.
  */
-const frozen = new WeakSet<object>();
+let frozen = new WeakSet<object>();
 /** An object is recorded if it contains at least so many others. */
 const MANY = 3;
+
+/** See `forgetCopies`. */
+export function forgetFrozen(): void {
+  frozen = new WeakSet();
+}
 
 /** In place of the number of objects: something can't be frozen. */
 const FAULT = -1;

@@ -30,13 +30,13 @@ test("each engine has its own functions", async () => {
   expect(new Set([run, ...engines.map((engine) => engine.run)]).size).toBe(3);
 });
 
-test("each large run gets an unused engine, and all others of a kind share one", async () => {
+test("each large run gets an unused engine, and all others share one", async () => {
   const supply = engineSupply(await engineMaker());
   const large = { generated: 20_000_000 };
   const engines = [supply(null), supply(large), supply(large), supply(null)];
-  expect(new Set(engines.flatMap(({ cluster, model: ofModels }) => [cluster, ofModels])).size).toBe(4);
+  expect(new Set(engines.flatMap(({ cluster, model: ofModels }) => [cluster, ofModels])).size).toBe(3);
   expect(engines[3]).toEqual(engines[0]);
-  expect(new Set(Object.values(supply(null))).size).toBe(3);
+  expect(new Set(Object.values(supply(null))).size).toBe(1);
 });
 
 test("a fresh engine finds the same as any other", async () => {

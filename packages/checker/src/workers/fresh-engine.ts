@@ -20,9 +20,9 @@ import { setUpForSearches } from "./v8-settings.ts";
 /** The functions of src/run.ts that run a spec. */
 export type Engine = Pick<typeof runner, "run" | "SubjectError">;
 
-/** An engine for each kind of state space: V8 compiles faster code for an engine that has met one kind only. */
+/** The engine for each kind of state space. It may be the same for all. */
 export type Engines = Readonly<Record<(Cluster | Model)["kind"], Engine>> & {
-  /** For reduced searches of clusters, whose successors pass through more kinds of objects. By default the one for clusters. */
+  /** For reduced searches of clusters. By default the one for clusters. */
   readonly reduced?: Engine;
 };
 
@@ -44,13 +44,12 @@ export async function engineMaker(): Promise<() => Engine> {
   return engineMakerOf(await engineSource(), 1);
 }
 
-/** Gives each large run an unused engine. All others of a kind share one: V8 compiles it sooner that way. */
+/** Gives each large run an unused engine. All others share one: V8 compiles it sooner that way. */
 export function engineSupply(make: () => Engine): (expect: Pick<Expectation, "generated"> | null) => Engines {
-  const common = { cluster: make(), model: make(), reduced: make() };
+  const common = make();
   return (expect) => {
-    if (!isWorthAnEngine(expect)) return common;
-    const own = make();
-    return { cluster: own, model: own };
+    const engine = isWorthAnEngine(expect) ? make() : common;
+    return { cluster: engine, model: engine, reduced: engine };
   };
 }
 

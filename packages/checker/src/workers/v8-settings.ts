@@ -17,11 +17,15 @@ const YOUNG_GROWTH = 8;
  */
 const OPTIMIZED_AFTER = { spareProcessor: 67_584, allBusy: 200_000 };
 
-/**
- * Less work for V8's compiler, which takes a seventh of the gate's time by default. Small functions are not optimized sooner than others,
- * and large ones are not copied into their callers. Long searches are as fast with these.
- */
-const LESS_COMPILING = ["--max-bytecode-size-for-early-opt=0", "--max-inlined-bytecode-size=200"];
+/** With these, V8 spends less time on optimizing. Short searches gain by that, and long ones lose nothing. */
+const LESS_OPTIMIZING = [
+  // Small functions are not optimized sooner than others.
+  "--max-bytecode-size-for-early-opt=0",
+  // Large functions are not compiled again as parts of their callers.
+  "--max-inlined-bytecode-size=200",
+  // V8 does not guess which lines make lasting objects: a step makes both those that are interned and those that are dropped.
+  "--no-allocation-site-pretenuring",
+];
 
 /** From version 12 on V8 lacks some of these settings, and has a faster compiler for the beginning. */
 const HAS_BUDGET = Number.parseInt(process.versions.v8, 10) < 12;
@@ -30,7 +34,7 @@ const HAS_BUDGET = Number.parseInt(process.versions.v8, 10) < 12;
 export function setUpForSearches(searches: number): void {
   setFlagsFromString(`--semi-space-growth-factor=${YOUNG_GROWTH}`);
   const budget = searches < availableParallelism() ? OPTIMIZED_AFTER.spareProcessor : OPTIMIZED_AFTER.allBusy;
-  if (HAS_BUDGET) for (const flag of [`--interrupt-budget=${budget}`, ...LESS_COMPILING]) setFlagsFromString(flag);
+  if (HAS_BUDGET) for (const flag of [`--interrupt-budget=${budget}`, ...LESS_OPTIMIZING]) setFlagsFromString(flag);
 }
 
 /**
