@@ -39,3 +39,8 @@ test.runIf(process.platform === "linux")("a process with few addresses can open 
     expect(execFileSync(process.execPath, words, { encoding: "utf8", cwd })).toBe("value\n");
   }),
 );
+
+test("the binding still reads its undocumented option for free space, since it would ignore an unknown one", () => {
+  const source = new URL("src/env.cpp", import.meta.resolve("lmdb"));
+  expect(readFileSync(source, "utf8")).toContain('"maxFreeSpaceToRetain"');
+});
