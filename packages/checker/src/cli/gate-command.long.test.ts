@@ -35,8 +35,10 @@ test("--grep does not hide a spec that can't be loaded, whose names are unknown"
   expect((await own.check("--grep", "^locks")).code).toBe(EXIT.load);
 });
 
-test("parts of different selections are not joined", async () => {
+test("merge joins only parts of the same selection, and names it", async () => {
   await workplace.check("--shard", "1/2", "--results", "one.json");
   await workplace.check("--shard", "2/2", "--results", "two.json", "--grep", "^mutant");
   expect((await workplace.check("merge", "one.json", "two.json")).stderr).toContain("not parts of the same whole");
+  await workplace.check("--shard", "1/2", "--results", "one.json", "--grep", "^mutant");
+  expect((await workplace.check("merge", "one.json", "two.json")).stdout).toContain("matches of --grep ^mutant");
 });

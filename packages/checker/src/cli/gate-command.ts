@@ -33,7 +33,6 @@ import { reportSaved, saveTraces, shareTraceFolder } from "./traces.ts";
 export interface GateOptions extends ShardOptions {
   readonly specs?: string;
   readonly full?: true;
-  readonly grep?: readonly RegExp[];
 }
 
 /** Runs the gate over the specs in a folder, by default the nearest `specs` folder. */

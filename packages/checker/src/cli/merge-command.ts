@@ -61,6 +61,7 @@ const schema: z.ZodType<ShardResults> = z.object({
   whole: z.string(),
   sources: z.string().exactOptional(),
   flags: z.array(z.string()).exactOptional(),
+  grep: z.array(z.string()).exactOptional(),
   isUnloaded: z.literal(true).exactOptional(),
   loadErrors: z.record(z.string(), z.string()).exactOptional(),
   size: z.int().nonnegative().max(SIZE_MAX),
@@ -87,7 +88,7 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   for (const { file, whole, parts } of others) {
     if (whole !== first.whole || parts !== first.parts) {
       const why = `${file} and ${first.file} are not parts of the same whole`;
-      throw mismatch(all, `${why}: their specs or their number of parts differ.`);
+      throw mismatch(all, `${why}: their specs, their --grep or their number of parts differ.`);
     }
   }
   const [one, ...more] = all.filter(({ sources }) => sources !== undefined);
@@ -128,6 +129,8 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   console.report(
     `\n${verdict}: ${good} of ${first.size} came out as expected, in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}.`,
   );
+  if (first.grep !== undefined)
+    console.report(`These are only the gate's matches of --grep ${first.grep.join(" or ")}`);
   return code;
 }
 

@@ -35,6 +35,7 @@ export interface ShardOptions {
   readonly junit?: string | undefined;
   readonly continue?: true;
   readonly full?: true;
+  readonly grep?: readonly RegExp[];
 }
 
 /** With these flags, a model may fail that passes without them. */
@@ -76,6 +77,8 @@ export interface ShardResults extends Shard {
   readonly sources?: string;
   /** Those of `STRICT_FLAGS` that the part had. Earlier versions did not save them. */
   readonly flags?: readonly string[];
+  /** The patterns of `--grep`, if it had any. */
+  readonly grep?: readonly string[];
   /** Set if the part could not load its work. Its only result is that error, and it says nothing about the whole. */
   readonly isUnloaded?: true;
   /** The errors of specs that this machine could not load, by their names, also if another part has to report them. */
@@ -176,6 +179,7 @@ export class ShardRun {
   readonly #junit: string | null;
   readonly #sources: string | null;
   readonly #flags: readonly string[];
+  readonly #grep: readonly string[] | null;
   readonly #started = performance.now();
   readonly #results: WorkResult[] = [];
   /** Drawings of counterexamples by the titles of their work. */
@@ -248,6 +252,7 @@ export class ShardRun {
     this.#junit = junit ?? null;
     this.#sources = sources;
     this.#flags = STRICT_FLAGS.filter((flag) => options[flag] === true);
+    this.#grep = options.grep?.map(({ source }) => source) ?? null;
     this.indices = workOf(all, shard);
     this.console = { ...console, report: (line) => this.#report(console, line) };
     // Better now than after hours of work. Neither file loses its content if the other can't be written.
@@ -332,6 +337,7 @@ export class ShardRun {
       ...(this.#all[0] === LOADING ? { isUnloaded: true } : {}),
       ...(errors.length === 0 ? {} : { loadErrors: Object.fromEntries(errors) }),
       flags: this.#flags,
+      ...(this.#grep === null ? {} : { grep: this.#grep }),
       size: this.#all.length,
       seconds: Math.round((performance.now() - this.#started) / 1000),
       results: this.#results,
