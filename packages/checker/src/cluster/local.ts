@@ -137,7 +137,7 @@ function persist(context: NodeContext, local: Local, steps: number): Change | nu
   const { durable: disk } = last;
   const effects = local.behind.unwritten.slice(0, steps).flatMap((written) => written.effects);
   const unwritten = local.behind.unwritten.slice(steps);
-  const step = stepped(context, memory, Object.freeze({ type: "persisted", durable: disk }));
+  const step = stepped(context, memory, deepFreeze({ type: "persisted", durable: disk }, last));
   const before = { timers, behind: { disk, unwritten }, memory };
   return settle(context, before, effects, step);
 }
@@ -187,7 +187,8 @@ function settle(
     released = released.length === 0 ? effects : [...released, ...effects];
     if (memory.durable === durable) return { local: { status: "up", memory, timers, behind: null }, released };
     durable = memory.durable;
-    step = stepped(context, deepFreeze(memory, before.memory), Object.freeze({ type: "persisted", durable }));
+    deepFreeze(memory, before.memory);
+    step = stepped(context, memory, deepFreeze({ type: "persisted", durable }, memory));
   }
   const why = `it answers each persisted input with another durable state, ${ROUNDS_MAX} times in a row`;
   throw new EvaluationError(callName(context, "step"), new RangeError(why), encode(step.state));

@@ -1,5 +1,6 @@
 import type { Signature } from "@quorate/core";
 import { nodeId } from "@quorate/core";
+import { deepFreeze } from "../values/freeze.ts";
 import type { NodeView } from "./cluster.ts";
 import { diskOf } from "./local.ts";
 import type { Local } from "./local.ts";
@@ -27,9 +28,8 @@ export class NodeViews {
     const view: NodeView<Signature> =
       state.status === "up"
         ? { id, up: true, state: state.memory, disk: diskOf(state), timers: state.timers }
-        : { id, up: false, state: null, disk: state.disk, timers: Object.freeze([]) };
-    // Its parts are frozen already.
-    views[local] = Object.freeze(view);
+        : { id, up: false, state: null, disk: state.disk, timers: [] };
+    views[local] = deepFreeze(view, { state: view.state, disk: diskOf(state) });
     return view;
   }
 }

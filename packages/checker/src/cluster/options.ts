@@ -106,7 +106,7 @@ export class NodeOptions {
     return this.#active;
   }
 
-  /** Those among them for which these conditions have a budget left. In most states of a search, none is left. */
+  /** Those among them for which these conditions have a budget left. Deep in a search, often none is left. */
   activeIn(conditions: number): readonly number[] {
     const { active } = this;
     return this.#activeIn[conditions] ?? this.#withBudget(active, conditions);

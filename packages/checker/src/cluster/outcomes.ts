@@ -235,7 +235,7 @@ export class Outcomes {
    */
   #internLocal(context: NodeContext, happening: Happening, before: Local, after: Local): number {
     const table = this.locals[this.nodeIndex(context.id)] as Table<Local>;
-    if (after.status !== "up") return table.internOfFrozen(after);
+    if (after.status !== "up") return table.intern(after);
     const name = callName(context, happening.type === "start" ? "start" : "step");
     const input = before.status === "up" ? before.memory : before.disk;
     return internChecked(name, [input, happening], table, after, { state: after.memory }, before);

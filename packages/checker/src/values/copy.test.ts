@@ -134,3 +134,9 @@ test("copies of records share the copies of equal parts, but no copy has an obje
   expect(second.state).toBe(first.state);
   expect(new Set([disk, first.disk, first.state.durable]).size).toBe(3);
 });
+
+test("a list among the parts of a record is copied too", () => {
+  const event = Object.freeze({ effects: [{ type: "output" }] });
+  keepCopyByParts(event);
+  expect((keptCopyOf(event) as typeof event).effects[0]).not.toBe(event.effects[0]);
+});
