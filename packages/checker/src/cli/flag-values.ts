@@ -43,9 +43,7 @@ export function duration(text: string): number {
 export function workers(text: string): number {
   const value = Number(text);
   if (!/^\d+$/.test(text) || value < 1 || value > WORKERS_MAX)
-    throw new InvalidArgumentError(
-      `It must be an integer from 1 to ${WORKERS_MAX}; more than processors is no faster.`,
-    );
+    throw new InvalidArgumentError(`It must be an integer from 1 to ${WORKERS_MAX}; one for each processor is enough.`);
   return value;
 }
 

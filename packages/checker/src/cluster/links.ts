@@ -90,7 +90,7 @@ class Link {
   tail(queue: number): number {
     const known = this.#tails.get(queue);
     if (known !== ABSENT) return known;
-    // V8 takes ten times as long to slice a frozen list as to copy it.
+    // V8 slices a frozen list much more slowly than it copies one.
     const tail = this.table.internOfFrozen([...this.table.value(queue)].slice(1));
     this.#tails.set(queue, tail);
     return tail;

@@ -29,6 +29,7 @@ export class NodeViews {
       state.status === "up"
         ? { id, up: true, state: state.memory, disk: diskOf(state), timers: state.timers }
         : { id, up: false, state: null, disk: state.disk, timers: [] };
+    // The state and the disk are frozen already, and are skipped.
     views[local] = deepFreeze(view, { state: view.state, disk: diskOf(state) });
     return view;
   }
