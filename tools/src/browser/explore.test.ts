@@ -4,7 +4,7 @@ import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { Workplace } from "@quorate/checker/src/testing/workplace.ts";
 import type { BrowserContext, Page } from "playwright-core";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { lacksBrowser, openBrowser, TIMEOUT_MS } from "./browser.ts";
 
 /** A user's text that would run if it became markup. */
@@ -120,6 +120,54 @@ describe.skipIf(lacksBrowser())("the explorer", () => {
     })`);
     expect(next).toMatch(/&at=1$/);
     await page.locator("h2", { hasText: "State 1" }).waitFor();
+  });
+
+  test("Enter takes the chosen step, also after a click on a button", async () => {
+    await page.getByRole("button", { name: "Light or dark" }).click();
+    await page.keyboard.press("ArrowDown");
+    await page.locator(".steps .selected", { hasText: "onerror" }).waitFor();
+    await page.keyboard.press("Enter");
+    await page.locator("h2", { hasText: /State 2.*onerror/ }).waitFor();
+    await page.getByRole("button", { name: "witness" }).click();
+    await page.locator("h2", { hasText: /State 2.*ada/ }).waitFor();
+    await page.keyboard.press("Enter");
+    await page.locator("h2", { hasText: "State 3" }).waitFor();
+  });
+
+  test("a Backspace that is held down empties the search, and does not go back", async () => {
+    await page.getByRole("button", { name: "witness" }).click();
+    await page.locator("h2", { hasText: "State 2" }).waitFor();
+    await page.getByRole("searchbox").fill("ad");
+    for (let times = 0; times < 4; times++) await page.keyboard.down("Backspace");
+    await page.keyboard.up("Backspace");
+    expect(await page.getByRole("searchbox").inputValue()).toBe("");
+    expect(await page.evaluate("location.hash")).not.toContain("at=");
+  });
+
+  test("the command to share has the hash of the state, as the address does", async () => {
+    await browser.grantPermissions(["clipboard-read", "clipboard-write"]);
+    await page.getByRole("button", { name: "counterexample" }).click();
+    await page.locator("h2", { hasText: "State 3" }).waitFor();
+    await page.waitForURL(/state=/);
+    await page.getByRole("button", { name: "Copy command" }).click();
+    await page.getByRole("button", { name: "Copied" }).waitFor();
+    expect(await page.evaluate("navigator.clipboard.readText()")).toContain(new URL(page.url()).hash.slice(1));
+  });
+
+  test("works in more tabs than a browser has connections to one server", async () => {
+    const tabs = await Promise.all(Array.from({ length: 6 }, () => browser.newPage()));
+    onTestFinished(async () => {
+      for (const tab of tabs) await tab.close();
+    });
+    for (const tab of tabs) {
+      await tab.goto(address);
+      await tab.locator("h2", { hasText: "State 1" }).waitFor();
+    }
+    workplace.write("lock.ts", lock("!has[who]").replace("A lock for two", "A new text"));
+    for (const tab of tabs) {
+      await tab.getByText("A new text").waitFor();
+      expect(await tab.getByText("The command has ended").count()).toBe(0);
+    }
   });
 
   test("says that changed code leads to another state, until the user goes on", async () => {

@@ -1,5 +1,5 @@
-import { request } from "node:http";
-import type { OutgoingHttpHeaders } from "node:http";
+import { get, request } from "node:http";
+import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import { text } from "node:stream/consumers";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Place, Status } from "./messages.ts";
@@ -17,9 +17,13 @@ const status: Status = {
   search: NOT_SEARCHED,
 };
 const place = { at: 7 } as Place;
+let listeners = 0;
 const session = {
   status,
-  listen: () => () => {},
+  listen: () => {
+    listeners++;
+    return () => void listeners--;
+  },
   place: ({ steps }: { readonly steps: readonly string[] }) =>
     steps.includes("wrong") ? Promise.reject(new Error("No such state.")) : Promise.resolve(place),
 };
@@ -84,6 +88,18 @@ test("a state is sent for a path, and the reason if there is none", async () => 
   expect(answers.map(({ code }) => code)).toEqual([200, 422, 400, 400, 415]);
   expect(answers[0]?.body).toBe(`{"at":7}`);
   expect(answers[1]?.body).toBe("No such state.");
+});
+
+test("a fifth stream of the status ends at once, until another one is closed", async () => {
+  const open = () =>
+    new Promise<IncomingMessage>((resolve) => void get(`http://127.0.0.1:${served.port}/api/status`, resolve));
+  const streams = [await open(), await open(), await open(), await open()];
+  expect(await text(await open())).toMatch(/"a model".*event: end/s);
+  streams[0]?.destroy();
+  await expect.poll(() => listeners).toBe(3);
+  streams.push(await open());
+  expect(listeners).toBe(4);
+  for (const stream of streams) stream.destroy();
 });
 
 test("a port that is taken is an error for the user", async () => {

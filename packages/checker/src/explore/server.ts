@@ -10,8 +10,9 @@ import { errorText } from "@quorate/core/words";
 import * as z from "zod";
 import { EXIT, UserError } from "../exit.ts";
 import type { Asset } from "./assets.ts";
-import type { PlaceRequest, Status } from "./messages.ts";
+import type { PlaceRequest } from "./messages.ts";
 import type { Session } from "./session.ts";
+import { StatusStreams } from "./status-streams.ts";
 
 const HOSTS: readonly string[] = ["localhost", "127.0.0.1", "[::1]"];
 
@@ -39,8 +40,9 @@ export interface Served {
 
 /** @param port 0 for any free one. @throws UserError if it is taken */
 export async function serve(session: Explored, assets: ReadonlyMap<string, Asset>, port: number): Promise<Served> {
+  const streams = new StatusStreams(session);
   const answer = (request: IncomingMessage, response: ServerResponse): void => {
-    handle(session, assets, request, response).catch((error: unknown) => {
+    handle(session, streams, assets, request, response).catch((error: unknown) => {
       send(response, 400, errorText(error));
     });
   };
@@ -98,6 +100,7 @@ async function closeAll(servers: readonly Server[]): Promise<void> {
 
 async function handle(
   session: Explored,
+  streams: StatusStreams,
   assets: ReadonlyMap<string, Asset>,
   request: IncomingMessage,
   response: ServerResponse,
@@ -107,7 +110,7 @@ async function handle(
   const [path = "/"] = (request.url ?? "/").split("?");
   switch (`${request.method} ${path}`) {
     case "GET /api/status":
-      return follow(session, request, response);
+      return streams.add(response.writeHead(200, { ...HEADERS, "content-type": "text/event-stream" }));
     case "POST /api/place": {
       // Another site's page can't send this type without asking first, which is not answered.
       if (request.headers["content-type"] !== "application/json") return send(response, 415, "Send JSON.");
@@ -129,15 +132,6 @@ async function sendPlace(session: Explored, request: PlaceRequest, response: Ser
   } catch (error) {
     send(response, 422, errorText(error));
   }
-}
-
-/** Sends the status now and after each change, as server-sent events. */
-function follow(session: Explored, request: IncomingMessage, response: ServerResponse): void {
-  const write = (status: Status): void => void response.write(`data: ${JSON.stringify(status)}\n\n`);
-  response.writeHead(200, { ...HEADERS, "content-type": "text/event-stream" });
-  write(session.status);
-  const end = session.listen(write);
-  request.on("close", end);
 }
 
 function send(response: ServerResponse, status: number, content: string, type = "text/plain; charset=utf-8"): void {

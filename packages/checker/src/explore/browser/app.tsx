@@ -94,7 +94,7 @@ export function App(): VNode {
     [go, names],
   );
   const take = useCallback((id: string): void => go([...names.slice(0, place?.at ?? 0), id]), [go, names, place]);
-  const { selected, select, filter, setFilter, found, searchField } = useKeys(place, show, take);
+  const { selected, filter, setFilter, found, searchField } = useKeys(place, show, take);
 
   if (status === null || place === null) {
     return <p class="waiting">{fault === "" ? "Loading the first state…" : fault}</p>;
@@ -105,7 +105,10 @@ export function App(): VNode {
   const { loop } = violationOn(path, status.search) ?? {};
   return (
     <>
-      <Header status={status} address={location.hash} />
+      <Header
+        status={status}
+        address={addressText(answer?.address === address ? { ...address, state: due } : address)}
+      />
       <Notices
         status={status}
         isConnected={isConnected}
@@ -128,7 +131,6 @@ export function App(): VNode {
           filter={filter}
           searchField={searchField}
           onFilter={setFilter}
-          onSelect={select}
           onTake={take}
         />
       </main>

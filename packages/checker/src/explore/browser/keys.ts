@@ -6,7 +6,6 @@ import type { NextStep, Place } from "../messages.ts";
 
 interface Selection {
   readonly selected: number;
-  readonly select: (index: number) => void;
   readonly filter: string;
   readonly setFilter: (filter: string) => void;
   /** The possible steps that the search finds. */
@@ -19,6 +18,15 @@ function matches({ action, changes, breaks, meets }: NextStep, words: readonly s
   const parts = [action?.name, action?.place, action?.content, ...changes.flat(), ...breaks, ...meets];
   const text = parts.join(" ").toLowerCase();
   return words.every((word) => text.includes(word));
+}
+
+/** With the focus on one of these, Enter does the element's own work. */
+const CONTROLS = "a, button, summary";
+
+/** Lets Enter take the selected step again, as after a click on a button. */
+function leaveControl(): void {
+  const focused = document.activeElement;
+  if (focused instanceof HTMLElement && focused.matches(CONTROLS)) focused.blur();
 }
 
 export function useKeys(place: Place | null, show: (at: number) => void, take: (id: string) => void): Selection {
@@ -37,24 +45,27 @@ export function useKeys(place: Place | null, show: (at: number) => void, take: (
     const taken = place?.steps[place.at]?.id;
     select(Math.max(0, place?.next.findIndex(({ id }) => id === taken) ?? 0));
     setFilter("");
+    leaveControl();
   }, [place]);
 
   useLayoutEffect(() => {
     const onKey = (event: KeyboardEvent): void => {
       if (place === null || event.ctrlKey || event.metaKey || event.altKey) return;
       const isSearching = event.target === searchField.current;
-      const isInField = isSearching && filter !== "";
+      const isErasing = event.key === "Backspace" && event.repeat;
+      const isInField = isSearching && (filter !== "" || isErasing);
       const chosen = found[selected];
       switch (event.key) {
         case "ArrowDown":
           select(Math.min(selected + 1, found.length - 1));
+          leaveControl();
           break;
         case "ArrowUp":
           select(Math.max(selected - 1, 0));
+          leaveControl();
           break;
         case "Enter":
-          // A focused button or link does its own work.
-          if (!isSearching && event.target instanceof Element && event.target.matches("a, button, summary")) return;
+          if (event.target instanceof Element && event.target.matches(CONTROLS)) return;
           if (chosen !== undefined) take(chosen.id);
           break;
         case "ArrowRight":
@@ -96,5 +107,5 @@ export function useKeys(place: Place | null, show: (at: number) => void, take: (
     setFilter(text);
     select(0);
   };
-  return { selected, select, filter, setFilter: search, found, searchField };
+  return { selected, filter, setFilter: search, found, searchField };
 }

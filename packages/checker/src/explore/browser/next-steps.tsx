@@ -13,7 +13,6 @@ interface Props {
   readonly filter: string;
   readonly searchField: RefObject<HTMLInputElement | null>;
   readonly onFilter: (filter: string) => void;
-  readonly onSelect: (index: number) => void;
   readonly onTake: (id: string) => void;
 }
 

@@ -17,6 +17,12 @@ export async function fetchPlace({ steps, at }: PlaceRequest): Promise<Place> {
 export function followStatus(onStatus: (status: Status | null) => void): () => void {
   const events = new EventSource("/api/status");
   events.addEventListener("message", ({ data }) => onStatus(JSON.parse(String(data)) as Status));
-  events.addEventListener("error", () => onStatus(null));
+  // The browser reports the end of each stream as an error, and connects again.
+  let isEndExpected = false;
+  events.addEventListener("end", () => (isEndExpected = true));
+  events.addEventListener("error", () => {
+    if (!isEndExpected) onStatus(null);
+    isEndExpected = false;
+  });
   return () => events.close();
 }
