@@ -4,7 +4,7 @@ import { appendFileSync } from "node:fs";
 import { relative } from "node:path";
 import type { Diagram } from "../diagram/diagram.ts";
 import { mermaidText } from "../diagram/mermaid.ts";
-import { isGood } from "./outcome.ts";
+import { isGood, selectionText } from "./outcome.ts";
 import type { Outcome } from "./outcome.ts";
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -39,20 +39,27 @@ export function appendSummary(
   outcomes: readonly Outcome[],
   diagrams: ReadonlyMap<string, Diagram>,
   environment: Environment,
+  grep: readonly string[] = [],
 ): void {
   const file = environment["GITHUB_STEP_SUMMARY"];
-  if (file !== undefined && file !== "") appendFileSync(file, summaryOf(outcomes, diagrams));
+  if (file !== undefined && file !== "") appendFileSync(file, summaryOf(outcomes, diagrams, grep));
 }
 
 /**
  * The results in GitHub's Markdown.
  *
  * @param diagrams the counterexamples, by the titles of outcomes
+ * @param grep the patterns of `--grep`
  */
-export function summaryOf(outcomes: readonly Outcome[], diagrams: ReadonlyMap<string, Diagram> = new Map()): string {
+export function summaryOf(
+  outcomes: readonly Outcome[],
+  diagrams: ReadonlyMap<string, Diagram> = new Map(),
+  grep: readonly string[] = [],
+): string {
   const bad = outcomes.filter((outcome) => !isGood(outcome));
   const good = outcomes.length - bad.length;
   const lines = [`### quorate-check: ${good} of ${outcomes.length} models and mutants are as expected`, ""];
+  if (grep.length > 0) lines.push(`<p>${html(selectionText(grep))}</p>`, "");
   for (const { title, reason, report } of bad.slice(0, REPORTS_MAX)) {
     const cut = report.length > REPORT_LENGTH_MAX ? `${report.slice(0, REPORT_LENGTH_MAX)}\n...` : report;
     lines.push(`<details><summary><b>${html(title)}</b>: ${html(reason)}</summary>`);

@@ -10,10 +10,10 @@ import type { Outcome } from "./outcome.ts";
 import { makeFolder } from "../folders.ts";
 
 /** @throws UserError if the file can't be written */
-export function writeJunit(file: string, outcomes: readonly Outcome[]): void {
+export function writeJunit(file: string, outcomes: readonly Outcome[], grep: readonly string[] = []): void {
   try {
     makeFolder(dirname(file));
-    writeFileSync(file, junitXml(outcomes));
+    writeFileSync(file, junitXml(outcomes, grep));
   } catch (error) {
     throw new UserError(
       EXIT.system,
@@ -22,7 +22,8 @@ export function writeJunit(file: string, outcomes: readonly Outcome[]): void {
   }
 }
 
-export function junitXml(outcomes: readonly Outcome[]): string {
+/** @param grep the patterns of `--grep` */
+export function junitXml(outcomes: readonly Outcome[], grep: readonly string[] = []): string {
   const suites = new Map<string, Outcome[]>();
   for (const outcome of outcomes) {
     const own = suites.get(outcome.spec) ?? [];
@@ -33,12 +34,19 @@ export function junitXml(outcomes: readonly Outcome[]): string {
     `<testsuites name="quorate-check" ${totals(outcomes)}>`,
     ...[...suites].flatMap(([spec, own]) => [
       `  <testsuite name="${escaped(spec)}" ${totals(own)}>`,
+      ...properties(grep),
       ...own.map(testCase),
       "  </testsuite>",
     ]),
     "</testsuites>",
     "",
   ].join("\n");
+}
+
+function properties(grep: readonly string[]): readonly string[] {
+  if (grep.length === 0) return [];
+  const lines = grep.map((pattern) => `      <property name="grep" value="${escaped(pattern)}"/>`);
+  return ["    <properties>", ...lines, "    </properties>"];
 }
 
 function totals(outcomes: readonly Outcome[]): string {

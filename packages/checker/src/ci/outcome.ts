@@ -29,6 +29,11 @@ export function withMissing(outcomes: readonly Outcome[], due: number): readonly
   return [...outcomes, { ...missing, report: reason }];
 }
 
+/** Says that results are of only a part of the gate. */
+export function selectionText(grep: readonly string[]): string {
+  return `These are only the gate's matches of --grep ${grep.join(" or ")}`;
+}
+
 export function isGood({ exitCode }: Outcome): boolean {
   return exitCode === EXIT.ok;
 }

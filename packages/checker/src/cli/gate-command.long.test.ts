@@ -12,7 +12,11 @@ test("--grep does the models and mutants that match any pattern, and does not ca
   const whole = await workplace.check();
   const all = namesIn(whole);
   const [model, mutant] = [all[0], all.find((name) => name?.startsWith("mutant "))];
-  const some = await workplace.check("--grep", `^${model}$`, "--grep", `^${mutant}$`);
+  const [first, second] = [new RegExp(`^${model}$`).source, new RegExp(`^${mutant}$`).source];
+  const words = ["--grep", first, "--grep", second, "--junit", "some.xml"];
+  const some = await workplace.checkIn(".", words, { GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: "some.md" });
+  expect(workplace.read("some.xml")).toContain(`<property name="grep" value="${second}"/>`);
+  expect(workplace.read("some.md")).toContain(`matches of --grep ${first} or ${second}`);
   expect(namesIn(some)).toEqual([model, mutant]);
   expect(some.stdout).toContain("The selection holds: 2 of 2");
   expect(some.stdout).toContain(`--grep left out ${all.length - 2} of the gate's ${all.length}.`);
@@ -40,5 +44,7 @@ test("merge joins only parts of the same selection, and names it", async () => {
   await workplace.check("--shard", "2/2", "--results", "two.json", "--grep", "^mutant");
   expect((await workplace.check("merge", "one.json", "two.json")).stderr).toContain("not parts of the same whole");
   await workplace.check("--shard", "1/2", "--results", "one.json", "--grep", "^mutant");
-  expect((await workplace.check("merge", "one.json", "two.json")).stdout).toContain("matches of --grep ^mutant");
+  const { stdout } = await workplace.check("merge", "one.json", "two.json", "--junit", "both.xml");
+  expect(stdout).toContain("matches of --grep ^mutant");
+  expect(workplace.read("both.xml")).toContain('<property name="grep" value="^mutant"/>');
 });

@@ -9,7 +9,7 @@ import type { ExitCode } from "../exit.ts";
 import { FORMAT } from "../gate/shard.ts";
 import type { ShardOptions, ShardResults, WorkResult } from "../gate/shard.ts";
 import { writeJunit } from "../ci/junit.ts";
-import { withMissing } from "../ci/outcome.ts";
+import { selectionText, withMissing } from "../ci/outcome.ts";
 import { readJsonText } from "../json-file.ts";
 
 /** A file that names more pieces of work is damaged. */
@@ -108,8 +108,8 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   for (const text of mixedFlags(loaded)) console.note(`quorate-check: warning: ${text}`);
   const codes = results.map((result) => result.exitCode);
   const outcomes = results.flatMap((result) => result.outcome ?? []);
-  if (junit !== undefined)
-    writeJunit(junit, [...withMissing(outcomes, first.size), ...faults.flatMap((fault) => fault.outcome ?? [])]);
+  const cases = [...withMissing(outcomes, first.size), ...faults.flatMap((fault) => fault.outcome ?? [])];
+  if (junit !== undefined) writeJunit(junit, cases, first.grep);
   const code = gravest([...codes, ...faults.map((fault) => fault.exitCode)]);
   const { green, red, yellow } = console.colors;
   const good = codes.filter((code) => code === EXIT.ok).length;
@@ -129,8 +129,7 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   console.report(
     `\n${verdict}: ${good} of ${first.size} came out as expected, in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}.`,
   );
-  if (first.grep !== undefined)
-    console.report(`These are only the gate's matches of --grep ${first.grep.join(" or ")}`);
+  if (first.grep !== undefined) console.report(selectionText(first.grep));
   return code;
 }
 

@@ -179,7 +179,7 @@ export class ShardRun {
   readonly #junit: string | null;
   readonly #sources: string | null;
   readonly #flags: readonly string[];
-  readonly #grep: readonly string[] | null;
+  readonly #grep: readonly string[];
   readonly #started = performance.now();
   readonly #results: WorkResult[] = [];
   /** Drawings of counterexamples by the titles of their work. */
@@ -252,7 +252,7 @@ export class ShardRun {
     this.#junit = junit ?? null;
     this.#sources = sources;
     this.#flags = STRICT_FLAGS.filter((flag) => options[flag] === true);
-    this.#grep = options.grep?.map(({ source }) => source) ?? null;
+    this.#grep = options.grep?.map(({ source }) => source) ?? [];
     this.indices = workOf(all, shard);
     this.console = { ...console, report: (line) => this.#report(console, line) };
     // Better now than after hours of work. Neither file loses its content if the other can't be written.
@@ -306,7 +306,7 @@ export class ShardRun {
   async close(): Promise<void> {
     if (!isGitHub(process.env)) return;
     const drawn = [...this.#drawings].map(async ([title, draw]) => [title, await draw()] as const);
-    appendSummary(this.#outcomes, new Map(await Promise.all(drawn)), process.env);
+    appendSummary(this.#outcomes, new Map(await Promise.all(drawn)), process.env, this.#grep);
   }
 
   get #outcomes(): readonly Outcome[] {
@@ -315,7 +315,7 @@ export class ShardRun {
   }
 
   #saveJunit(): void {
-    if (this.#junit !== null) writeJunit(this.#junit, this.#outcomes);
+    if (this.#junit !== null) writeJunit(this.#junit, this.#outcomes, this.#grep);
   }
 
   #report(console: Console, line: string): void {
@@ -337,7 +337,7 @@ export class ShardRun {
       ...(this.#all[0] === LOADING ? { isUnloaded: true } : {}),
       ...(errors.length === 0 ? {} : { loadErrors: Object.fromEntries(errors) }),
       flags: this.#flags,
-      ...(this.#grep === null ? {} : { grep: this.#grep }),
+      ...(this.#grep.length === 0 ? {} : { grep: this.#grep }),
       size: this.#all.length,
       seconds: Math.round((performance.now() - this.#started) / 1000),
       results: this.#results,
