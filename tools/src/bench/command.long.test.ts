@@ -9,5 +9,5 @@ test("the gate does exactly the selected jobs, and its time is read", { timeout:
 });
 
 test("a command that fails gives no figure", { timeout: 120_000 }, async () => {
-  await expect(timeCheck(["--grep", "^$"])).rejects.toThrow("matches no model");
+  await expect(timeCheck(["--grep", "^$"])).rejects.toThrow(/ended with 64.\n .*matches no model/);
 });

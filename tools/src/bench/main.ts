@@ -7,6 +7,7 @@
 
 import { argv, stderr } from "node:process";
 import { benchChecker } from "./checker.ts";
+import { CommandError } from "./command.ts";
 import { benchGate } from "./gate.ts";
 import { benchRaft } from "./raft.ts";
 import { benchLargest, benchReductions } from "./reductions.ts";
@@ -50,6 +51,12 @@ if (unknown !== undefined) {
 } else {
   for (const [name, measure] of Object.entries({ ...SECTIONS, ...ON_REQUEST })) {
     if (asked.length > 0 ? !asked.includes(name) : Object.hasOwn(ON_REQUEST, name)) continue;
-    if (!(await measure())) process.exitCode = 1;
+    try {
+      if (!(await measure())) process.exitCode = 1;
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      stderr.write(`bench: the part ${name} has failed: ${error.message}\n`);
+      process.exitCode = 1;
+    }
   }
 }
