@@ -35,7 +35,10 @@ export function observerSlots(
       name,
       table: new Table(`history ${name}`, hasher),
       observe: (history, event) => observer.observe(history as never, event),
-      steps: steps === null ? null : { ...steps, found: new Table(`what observer ${name} finds`, hasher) },
+      steps:
+        steps === null
+          ? null
+          : { ...steps, found: new Table(`what observer ${name} finds`, hasher, { keepsOrders: true }) },
     };
   });
 }

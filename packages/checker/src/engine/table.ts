@@ -18,6 +18,7 @@ const CAPACITY_MIN = 64;
 export class Table<T> {
   readonly place: string;
   readonly #hasher: Hasher;
+  readonly #keepsOrders: boolean;
   /** The hash of the place. */
   readonly #placeLo: number;
   readonly #placeHi: number;
@@ -37,14 +38,16 @@ export class Table<T> {
   /**
    * @param place names the values, and keeps the fingerprints of different places apart
    * @param hasher computes the hashes; may be shared
+   * @param keepsOrders whether values differ if only the order of their fields does. Not for parts of states: their fingerprints are equal
    */
-  constructor(place: string, hasher: Hasher) {
+  constructor(place: string, hasher: Hasher, { keepsOrders = false }: { readonly keepsOrders?: boolean } = {}) {
+    this.#keepsOrders = keepsOrders;
     this.place = place;
     this.#hasher = hasher;
     hasher.hash(place);
     this.#placeLo = hasher.lo;
     this.#placeHi = hasher.hi;
-    hasher.fieldOrders.tables.push(this);
+    if (!keepsOrders) hasher.fieldOrders.tables.push(this);
   }
 
   get size(): number {
@@ -92,7 +95,7 @@ export class Table<T> {
       if (this.lo[id] === lo && this.hi[id] === hi) {
         const comparison = compare(value, this.#values[id]);
         this.#isReordered = comparison === "reordered";
-        if (comparison !== "different") return id;
+        if (comparison === "equal" || (this.#isReordered && !this.#keepsOrders)) return id;
       }
       slot = (slot + 1) & (slots.length - 1);
     }

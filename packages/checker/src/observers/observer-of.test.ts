@@ -55,6 +55,17 @@ test("a function that replaces the one of such an observer is called", async () 
   expect(properties[0]?.verdict).toBe("holds");
 });
 
+test("the order of fields in what is found counts as it does in a single function", async () => {
+  const observer = observerOf<CountSignature, Counts, { a: number; b: number }>({
+    initial: [],
+    read: ({ node }) => (node === "left" ? { a: 0, b: 1 } : { b: 1, a: 0 }),
+    add: (_, found) => Object.values(found),
+  });
+  const { verdict, generated, distinct } = await search({ ...observer, observe: (...all) => observer.observe(...all) });
+  expect(verdict).toBe("holds");
+  expect(await search(observer)).toMatchObject({ failure: null, verdict, generated, distinct });
+});
+
 test("what is found has to be plain data, and the same each time", async () => {
   const fault = async (read: (event: NodeEvent<CountSignature>) => unknown): Promise<string | undefined> => {
     const observer = observerOf<CountSignature, Counts, Counts>({
