@@ -1,6 +1,6 @@
 /** The histories of protocols in which a leader keeps a log: who has led, and what was committed. */
 
-import { encode, isEqual } from "@quorate/checker";
+import { encode, isEqual, observerOf } from "@quorate/checker";
 import type { Observer } from "@quorate/checker";
 import type { NodeId, Plain, Signature } from "@quorate/core";
 import { entriesOf } from "./log-view.ts";
@@ -41,18 +41,16 @@ export function commitmentsObserver<S extends Signature, E extends Plain>(
   view: LogView<S, E>,
   committed: Commitments<E> = [],
 ): Observer<S, Commitments<E>> {
-  return {
+  return observerOf<S, Commitments<E>, Commitments<E>>({
     initial: committed,
-    observe(history, event) {
-      if (event.type === "crash") return history;
+    read(event) {
+      if (event.type === "crash") return [];
       const { durable } = event.state;
       const known = entriesOf(view.log(durable)).filter(({ index }) => index <= view.commitIndex(event.state));
-      return known.reduce<Commitments<E>>(
-        (so, { index, entry }) => withCommitment(so, { index, entry, term: view.term(durable) }),
-        history,
-      );
+      return known.map(({ index, entry }) => ({ index, entry, term: view.term(durable) }));
     },
-  };
+    add: (history, found) => found.reduce<Commitments<E>>(withCommitment, history),
+  });
 }
 
 function withCommitment<E extends Plain>(history: Commitments<E>, added: Commitment<E>): Commitments<E> {

@@ -4,7 +4,7 @@
  * and Related Problems" (1994). Commands can be any plain data, and are compared by content.
  */
 
-import { isEqual } from "@quorate/checker";
+import { isEqual, observerOf } from "@quorate/checker";
 import type { NodeEvent, Observer } from "@quorate/checker";
 import { isTotalOrderOutput } from "@quorate/core";
 import type { Broadcast, Plain, Signature, Tagged, TotalOrderOutput } from "@quorate/core";
@@ -39,27 +39,40 @@ export interface WithTotalOrder {
 export function totalOrderObserver<S extends Signature>(
   broadcast: readonly Plain[] = [],
 ): Observer<S, TotalOrderHistory> {
-  return {
+  return observerOf<S, TotalOrderHistory, Visible | null>({
     initial: { broadcast: [...broadcast].sort(byEncoding), order: [], nodes: {} },
-    observe(history, event) {
-      if (event.type === "crash") return withoutNode(history, event.node);
-      const outputs: TotalOrderOutput[] = [];
-      for (const effect of event.effects) {
-        if (effect.type === "output" && isTotalOrderOutput(effect.output)) outputs.push(effect.output);
-      }
-      const asked = broadcastIn(event);
-      // A request that is refused at once has no effect, and is not recorded.
-      const isTurnedDown = (output: TotalOrderOutput): boolean =>
-        output.type === "refused" && isEqual(output.request, asked);
-      if (asked !== null && outputs.some(isTurnedDown)) {
-        return outputs
-          .filter((output) => !isTurnedDown(output))
-          .reduce((so, output) => withOutput(so, event.node, output), history);
-      }
-      const before = asked === null ? history : withBroadcast(history, asked.commands);
-      return outputs.reduce((so, output) => withOutput(so, event.node, output), before);
+    read: visibleIn,
+    add(history, visible) {
+      if (visible === null) return history;
+      if (visible.type === "crash") return withoutNode(history, visible.node);
+      const { node, commands, outputs } = visible;
+      return outputs.reduce((so, output) => withOutput(so, node, output), withBroadcast(history, commands));
     },
-  };
+  });
+}
+
+/** What is visible of an event: a crash, or the commands that a node has accepted and its outputs. */
+type Visible =
+  | { readonly type: "crash"; readonly node: string }
+  | {
+      readonly type: "step";
+      readonly node: string;
+      readonly commands: readonly Plain[];
+      readonly outputs: readonly TotalOrderOutput[];
+    };
+
+function visibleIn<S extends Signature>(event: NodeEvent<S>): Visible | null {
+  const { node } = event;
+  if (event.type === "crash") return { type: "crash", node };
+  const all: TotalOrderOutput[] = [];
+  for (const effect of event.effects) {
+    if (effect.type === "output" && isTotalOrderOutput(effect.output)) all.push(effect.output);
+  }
+  const asked = broadcastIn(event);
+  if (asked === null) return all.length === 0 ? null : { type: "step", node, commands: [], outputs: all };
+  // A request that is refused at once has no effect, and is not recorded.
+  const outputs = all.filter((output) => output.type !== "refused" || !isEqual(output.request, asked));
+  return { type: "step", node, commands: outputs.length < all.length ? [] : asked.commands, outputs };
 }
 
 /** Invariants. */
