@@ -6,7 +6,9 @@ import type { NodeId, Signature } from "@quorate/core";
 type Requests<Request> = readonly [to: readonly NodeId[], requests: readonly Request[]];
 
 /** The clients that have requests. */
-export function clientsOf<S extends Signature>(all: { readonly [name: string]: Requests<S["request"]> }): {
+export function clientsOf<S extends Signature>(all: {
+  readonly [name: string]: Requests<S["request"]>;
+}): {
   readonly [name: string]: Client<S>;
 } {
   const active = Object.entries(all).filter(([, [, requests]]) => requests.length > 0);

@@ -251,4 +251,14 @@ export const guardMutants: readonly Mutant[] = guards([
     parameters: { compactions: 1, commands: 2, order: "fifo" },
     property: "restored",
   },
+  {
+    id: "snapshot-over-log",
+    about: "A snapshot replaces a log that has its last entry, and later ones that were acknowledged.",
+    source: "Ongaro and Ousterhout 2014, Figure 13, step 6",
+    file: follower,
+    find: `if (holds(state.durable, index, indexEpoch)) {`,
+    replace: `if (false) {`,
+    parameters: { commands: 2, compactions: 1, reports: 1 },
+    property: "committedIsDurable",
+  },
 ]);

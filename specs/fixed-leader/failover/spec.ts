@@ -1,8 +1,9 @@
 import { choice, cluster, integer, isEqual, spec } from "@quorate/checker";
-import type { Client, ClusterState, NodeView } from "@quorate/checker";
+import type { ClusterState, NodeView } from "@quorate/checker";
 import { nodeId } from "@quorate/core";
-import type { NodeId, Plain } from "@quorate/core";
+import type { Plain } from "@quorate/core";
 import type { Entry, FixedLeader } from "@quorate/core/fixed-leader";
+import { clientsOf, lossReports } from "../../shared/clients.ts";
 import { commitmentsObserver, leadersObserver } from "../../shared/log-histories.ts";
 import type { Commitments, Leaders } from "../../shared/log-histories.ts";
 import { committedIsDurable, logAlways, logNodeSteps } from "../../shared/log-properties.ts";
@@ -51,6 +52,11 @@ export default spec({
     stops: integer("nodes that stop and don't restart", { min: 0, max: 1, default: 0 }),
     crashes: integer("crashes per run, at most; nodes restart from their disks", { min: 0, max: 3, default: 0 }),
     losses: integer("lost messages per run, at most", { min: 0, max: 3, default: 0 }),
+    reports: integer("nodes to which the first one's transport reports lost messages, from the second on", {
+      min: 0,
+      max: 2,
+      default: 0,
+    }),
     duplications: integer("messages delivered twice per run, at most", { min: 0, max: 3, default: 0 }),
     announcements: choice("whether announcements of what is committed arrive", ["lost", "delivered"]),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
@@ -69,6 +75,7 @@ export default spec({
     const [first = nodeId("n1"), second = first, third = second] = nodes;
     const commands = ["x", "y", "z"].slice(0, given.commands);
     const operators = nodes.slice(1, 1 + given.failovers);
+    const asked = [first, ...operators];
     const targets = [second, third].slice(0, given.handovers);
     const isLost = given.announcements === "lost" ? isAnnouncement : () => false;
     // The first heartbeat has to ask about the chunks, instead of giving the follower up.
@@ -84,29 +91,17 @@ export default spec({
       faults: { crashStop: given.stops, crashRecovery: given.crashes },
       timeouts: { heartbeat: given.heartbeats, transfer: given.handoverTimeouts },
       persistence: given.persistence,
-      clients: {
-        ...client(
-          "client",
-          [first, ...operators],
-          commands.map((command) => broadcast(command)),
-        ),
-        ...client(
-          "reader",
-          [first, ...operators],
-          Array.from({ length: given.reads }, (_, at) => ({ type: "read", id: at })),
-        ),
-        ...client(
-          "compactor",
+      clients: clientsOf<FixedLeader>({
+        client: [asked, commands.map((command) => ({ type: "broadcast", commands: [command] }))],
+        reader: [asked, Array.from({ length: given.reads }, (_, at) => ({ type: "read", id: at }))],
+        compactor: [
           given.handovers > 0 ? [first, second] : [first],
           Array.from({ length: given.compactions }, () => ({ type: "compact", index: 2, chunks: SNAPSHOT })),
-        ),
-        ...Object.assign({}, ...operators.map((node) => client(`operator of ${node}`, [node], [{ type: "failover" }]))),
-        ...client(
-          "operator",
-          [first, ...targets.slice(0, -1)],
-          targets.map((to) => ({ type: "transferLeadership", to })),
-        ),
-      },
+        ],
+        ...Object.fromEntries(operators.map((node) => [`operator of ${node}`, [[node], [{ type: "failover" }]]])),
+        operator: [[first, ...targets.slice(0, -1)], targets.map((to) => ({ type: "transferLeadership", to }))],
+        transport: lossReports([first], nodes.slice(1, 1 + given.reports)),
+      }),
       observers: {
         reads: readObserver<FixedLeader>(given.reads),
         leaders: leadersObserver(view),
@@ -158,8 +153,8 @@ export default spec({
             quiescent: {
               /** When nothing more happens, everything that was broadcast and not refused was delivered somewhere. */
               allDelivered: (s: View) => {
-                const { broadcast: asked, order } = s.history.totalOrder;
-                return asked.length === order.length;
+                const { broadcast, order } = s.history.totalOrder;
+                return broadcast.length === order.length;
               },
             },
           }
@@ -167,21 +162,6 @@ export default spec({
     });
   },
 });
-
-type Request = FixedLeader["request"];
-
-function broadcast(command: string): Request {
-  return { type: "broadcast", commands: [command] };
-}
-
-/** A client, or none if it has no requests. */
-function client(
-  name: string,
-  to: readonly NodeId[],
-  requests: readonly Request[],
-): { readonly [name: string]: Client<FixedLeader> } {
-  return requests.length === 0 ? {} : { [name]: { to, requests } };
-}
 
 function leads({ state }: NodeView<FixedLeader>): boolean {
   return state !== null && view.isLeader(state);

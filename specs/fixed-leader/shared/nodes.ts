@@ -65,5 +65,6 @@ export function afterTwoLeaders({ self }: FixedLeader["config"]): FixedLeader["d
  * message has an answer, and answers can overtake others, so there would be many times as many states.
  */
 export function isAnnouncement(message: Message, cause: FixedLeaderInput): boolean {
-  return message.type === "append" && message.entries.length === 0 && !isPing(message) && cause.type !== "timeout";
+  const looksForLoss = cause.type === "timeout" || (cause.type === "request" && cause.request.type === "reportLoss");
+  return message.type === "append" && message.entries.length === 0 && !isPing(message) && !looksForLoss;
 }

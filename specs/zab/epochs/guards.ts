@@ -169,4 +169,14 @@ export const guardMutants: readonly Mutant[] = guards([
     parameters: { begin: "new", duplications: 1 },
     property: "committedIsDurable",
   },
+  {
+    id: "snapshot-over-history",
+    about: "A snapshot replaces a history that has its last transaction, and later ones that were acknowledged.",
+    source: "Ongaro and Ousterhout 2014, Figure 13, step 6",
+    file: follower,
+    find: `if (holds(state.durable, index, indexEpoch)) {`,
+    replace: `if (false) {`,
+    parameters: { compactions: 1, reports: 1, clients: 1, commands: 2 },
+    property: "committedIsDurable",
+  },
 ]);

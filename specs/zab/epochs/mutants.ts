@@ -7,12 +7,14 @@ const configuration = "../../../packages/core/src/zab/configuration.ts";
 const deliver = "../../../packages/core/src/leader-log/deliver.ts";
 const election = "../../../packages/core/src/zab/election.ts";
 const follower = "../../../packages/core/src/zab/follower.ts";
+const heartbeat = "../../../packages/core/src/zab/heartbeat.ts";
 const history = "../../../packages/core/src/zab/history.ts";
 const index = "../../../packages/core/src/zab/index.ts";
 const reads = "../../../packages/core/src/zab/reads.ts";
 const requests = "../../../packages/core/src/zab/requests.ts";
 const roles = "../../../packages/core/src/zab/roles.ts";
 const synchronisation = "../../../packages/core/src/zab/synchronisation.ts";
+const transfer = "../../../packages/core/src/zab/transfer.ts";
 
 export default mutants([
   {
@@ -208,6 +210,36 @@ export default mutants([
     replace: `Math.min(ping.commitIndex, lastIndex(state.durable.log))`,
     parameters: { begin: "two leaders", commands: 0, reads: 1, pings: "on" },
     property: "stateMachineSafety",
+  },
+  {
+    id: "snapshot-forgotten",
+    about: "A node that starts from a snapshot does not count it as committed.",
+    source: "Ongaro and Ousterhout 2014, section 7",
+    file: index,
+    find: `snapshot?.index ?? 0`,
+    replace: `0`,
+    parameters: { begin: "compacted", commands: 0, reads: 1, clients: 3, order: "fifo" },
+    property: "totality",
+  },
+  {
+    id: "transfer-never-ends",
+    about: "A leader goes on refusing commands after the time for a transfer is over.",
+    source: "Ongaro 2014, section 3.10",
+    file: transfer,
+    find: `{ ...leader, transfer: null }`,
+    replace: `leader`,
+    parameters: { transfers: 1, transferTimeouts: 1, order: "fifo" },
+    property: "timersRun",
+  },
+  {
+    id: "leads-without-quorum",
+    about: "A leader stays although no quorum answers it.",
+    source: "Ongaro 2014, section 6.2",
+    file: heartbeat,
+    find: `silent < silentHeartbeats`,
+    replace: `silent <= silentHeartbeats`,
+    parameters: { nodes: 2, clients: 1, heartbeats: 3, patience: 3, repeatsEpoch: true, pings: "on", order: "fifo" },
+    property: "steppedDown",
   },
   ...guardMutants,
 ]);

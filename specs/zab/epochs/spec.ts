@@ -1,7 +1,8 @@
-import { choice, cluster, integer, spec } from "@quorate/checker";
-import type { Client, ClusterState, NodeView } from "@quorate/checker";
-import type { NodeId, Plain } from "@quorate/core";
+import { choice, cluster, flag, integer, spec } from "@quorate/checker";
+import type { ClusterState, NodeView } from "@quorate/checker";
+import type { Plain } from "@quorate/core";
 import type { Entry, Zab } from "@quorate/core/zab";
+import { clientsOf, lossReports } from "../../shared/clients.ts";
 import { commitmentsObserver, leadersObserver } from "../../shared/log-histories.ts";
 import type { Commitments, Leaders } from "../../shared/log-histories.ts";
 import { committedIsDurable, logAlways, logNodeSteps } from "../../shared/log-properties.ts";
@@ -12,7 +13,7 @@ import type { ReadHistory } from "../../shared/reads.ts";
 import { refinesTotalOrder } from "../../shared/refines-total-order.ts";
 import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
 import type { TotalOrderHistory } from "../../shared/total-order.ts";
-import { COMMITTED, names, NEW, nodesOf, nodesWithLeader, TWO_LEADERS } from "../shared/nodes.ts";
+import { COMMITTED, COMPACTED, names, NEW, nodesOf, nodesWithLeader, TWO_LEADERS } from "../shared/nodes.ts";
 import {
   agreesWithLeader,
   epochOrder,
@@ -34,7 +35,13 @@ interface Histories {
 
 type View = ClusterState<Zab, Histories>;
 
-const EARLIER = { leader: NEW, new: NEW, committed: COMMITTED, "two leaders": TWO_LEADERS } as const;
+const EARLIER = {
+  leader: NEW,
+  new: NEW,
+  committed: COMMITTED,
+  "two leaders": TWO_LEADERS,
+  compacted: COMPACTED,
+} as const;
 
 export default spec({
   about:
@@ -43,7 +50,7 @@ export default spec({
     nodes: integer("nodes", { min: 1, max: 5, default: 3 }),
     begin: choice(
       "how the run begins: the last node leads; or all nodes look for a leader, with empty disks, or with those of earlier epochs",
-      ["leader", "new", "committed", "two leaders"],
+      ["leader", "new", "committed", "two leaders", "compacted"],
     ),
     candidates: integer("nodes whose votes arrive when they start: the last ones", { min: 1, max: 5, default: 1 }),
     silences: integer("how often a follower misses its leader, at most: each time it looks for another one", {
@@ -56,7 +63,19 @@ export default spec({
     reads: integer("reads at these nodes", { min: 0, max: 2, default: 0 }),
     compactions: integer("snapshots of the first transaction that these nodes make", { min: 0, max: 2, default: 0 }),
     transfers: integer("requests to the last node to let the first one take over", { min: 0, max: 1, default: 0 }),
+    transferTimeouts: integer("timeouts of such a transfer per run, at most", { min: 0, max: 1, default: 0 }),
     heartbeats: integer("heartbeat timeouts per run, at most", { min: 0, max: 4, default: 0 }),
+    patience: integer("heartbeats without an answer after which a leader gives a follower up", {
+      min: 1,
+      max: 10,
+      default: 10,
+    }),
+    repeatsEpoch: flag("whether the leader offers its epoch again to late followers, as in the node"),
+    reports: integer("nodes to which the last one's transport reports lost messages: the first ones", {
+      min: 0,
+      max: 2,
+      default: 0,
+    }),
     losses: integer("lost messages per run, at most", { min: 0, max: 3, default: 0 }),
     duplications: integer("messages delivered twice per run, at most", { min: 0, max: 3, default: 0 }),
     crashes: integer("crashes per run, at most; nodes restart from their disks. Not if the run begins with a leader", {
@@ -75,8 +94,14 @@ export default spec({
     const nodes = names(given.nodes);
     const asked = nodes.slice(-given.clients);
     const commands = ["x", "y", "z"].slice(0, given.commands);
+    const compactors = Math.min(given.compactions, asked.length);
     const earlier = EARLIER[given.begin];
-    const options = { entriesPerMessageMax: given.batch, sendsPings: given.pings === "on" };
+    const options = {
+      entriesPerMessageMax: given.batch,
+      sendsPings: given.pings === "on",
+      silentHeartbeats: given.patience,
+      repeatsEpoch: given.repeatsEpoch,
+    };
     return cluster<Zab, Histories>({
       nodes:
         given.begin === "leader"
@@ -84,9 +109,9 @@ export default spec({
           : nodesOf(nodes, nodes.slice(-given.candidates), earlier, options),
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
       faults: { crashStop: given.stops, crashRecovery: given.crashes },
-      timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: 0 },
+      timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: given.transferTimeouts },
       persistence: given.persistence,
-      clients: clientsOf({
+      clients: clientsOf<Zab>({
         client: [asked, commands.map((command) => ({ type: "broadcast", commands: [command] }))],
         reader: [asked, Array.from({ length: given.reads }, (_, at) => ({ type: "read", id: at }))],
         compactor: [
@@ -94,6 +119,7 @@ export default spec({
           Array.from({ length: given.compactions }, () => ({ type: "compact", index: 1, chunks: SNAPSHOT })),
         ],
         operator: [nodes.slice(-1), nodes.slice(0, given.transfers).map((to) => ({ type: "transferLeadership", to }))],
+        transport: lossReports(nodes.slice(-1), nodes.slice(0, given.reports)),
       }),
       observers: {
         leaders: leadersObserver(view),
@@ -125,7 +151,7 @@ export default spec({
               twoLeaders: (s: View) => s.nodes.filter(leads).length > 1,
             }
           : {}),
-        ...(given.begin === "committed" || given.begin === "two leaders"
+        ...(earlier !== NEW
           ? {
               /** A leader has committed transactions of earlier epochs along with its history. */
               historyCommitted: (s: View) => s.nodes.some(hasCommittedHistory),
@@ -135,7 +161,16 @@ export default spec({
         ...(given.compactions > 0
           ? {
               /** A node gets a snapshot in place of transactions. */
-              restored: (s: View) => s.nodes.some(({ id, disk }) => !asked.includes(id) && disk.snapshot !== null),
+              restored: (s: View) => s.nodes.filter(({ disk }) => disk.snapshot !== null).length > compactors,
+            }
+          : {}),
+        ...(given.begin === "leader" && given.heartbeats >= given.patience && nodes.length > 1
+          ? {
+              /** The leader has given up before any other node has missed it. */
+              steppedDown: (s: View) =>
+                s.nodes.every(
+                  ({ id, state }) => state?.volatile.role.type === (id === nodes.at(-1) ? "looking" : "follower"),
+                ),
             }
           : {}),
         ...(given.transfers > 0
@@ -156,15 +191,6 @@ export default spec({
     });
   },
 });
-
-type Requests = readonly [to: readonly NodeId[], requests: readonly Zab["request"][]];
-
-/** The clients that have requests. */
-function clientsOf(all: { readonly [name: string]: Requests }): { readonly [name: string]: Client<Zab> } {
-  return Object.fromEntries(
-    Object.entries(all).flatMap(([name, [to, requests]]) => (requests.length === 0 ? [] : [[name, { to, requests }]])),
-  );
-}
 
 function isDelivered({ order }: TotalOrderHistory, command: string): boolean {
   return order.some((of) => of.command === command);

@@ -2,6 +2,7 @@ import { mutants } from "@quorate/checker";
 import { guardMutants } from "./guards.ts";
 
 const configuration = "../../../packages/core/src/zab/configuration.ts";
+const follower = "../../../packages/core/src/zab/follower.ts";
 const reconfiguration = "../../../packages/core/src/zab/reconfiguration.ts";
 const paper = "Shraer, Reed, Malkhi and Junqueira 2012";
 
@@ -45,6 +46,16 @@ export default mutants([
     replace: `next === undefined ? unchanged(state) : unchanged(state)`,
     parameters: { scenario: "replace-leader", order: "fifo" },
     property: "handedOver",
+  },
+  {
+    id: "snapshot-without-members",
+    about: "A follower stores a snapshot without its configuration.",
+    source: "Ongaro and Ousterhout 2014, section 7",
+    file: follower,
+    find: `chunks, ...(configuration === undefined ? {} : { configuration }) }`,
+    replace: `chunks }`,
+    parameters: { compacted: 1, commands: 0, order: "fifo" },
+    property: "snapshotsKeepMembers",
   },
   ...guardMutants,
 ]);

@@ -2,6 +2,7 @@ import { choice, cluster, integer, isEqual, spec } from "@quorate/checker";
 import type { ClusterState, Collection, NodeView } from "@quorate/checker";
 import type { Plain } from "@quorate/core";
 import type { Configuration, Entry, Reconfigure, Zab } from "@quorate/core/zab";
+import { clientsOf } from "../../shared/clients.ts";
 import { commitmentsObserver, leadersObserver } from "../../shared/log-histories.ts";
 import type { Commitments, Leaders } from "../../shared/log-histories.ts";
 import { committedIsDurable, logAlways, logNodeSteps } from "../../shared/log-properties.ts";
@@ -11,7 +12,7 @@ import type { PrimaryHistory } from "../../shared/primary-order.ts";
 import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
 import type { TotalOrderHistory } from "../../shared/total-order.ts";
 import { NEW, nodesOf, nodesWithLeader } from "../shared/nodes.ts";
-import { agreesWithLeader, epochOrder, historyIsHeld, timersRun } from "../shared/properties.ts";
+import { agreesWithLeader, epochOrder, historyIsHeld, SNAPSHOT, timersRun } from "../shared/properties.ts";
 import { view } from "../shared/view.ts";
 import { DIVERGING, RIVALS, scenario, SCENARIOS } from "./scenarios.ts";
 
@@ -35,6 +36,7 @@ export default spec({
       max: 3,
       default: 1,
     }),
+    compacted: integer("transactions that the first leader may replace by a snapshot", { min: 0, max: 3, default: 0 }),
     silences: integer("how often a follower misses its leader, at most", { min: 0, max: 3, default: 0 }),
     heartbeats: integer("heartbeat timeouts per run, at most", { min: 0, max: 3, default: 0 }),
     losses: integer("lost messages per run, at most", { min: 0, max: 2, default: 0 }),
@@ -48,17 +50,17 @@ export default spec({
     const earlier = isDiverging ? DIVERGING : NEW;
     const newcomers = nodesOf(joining, [], earlier, {}, []);
     const commands = ["y", "z", "last"].slice(0, given.commands);
+    const compacts = given.compacted > 0;
     return cluster<Zab, Histories>({
       nodes: isDiverging ? nodesOf(nodes, RIVALS, earlier, {}, first) : { ...nodesWithLeader(first), ...newcomers },
       network: { order: given.order, loss: given.losses, duplication: 0 },
       timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: 0 },
       persistence: given.persistence,
-      clients: {
-        ...(changes.length > 0 ? { operator: { to: first.slice(-1), requests: changes } } : {}),
-        ...(commands.length > 0
-          ? { client: { to: nodes, requests: commands.map((command) => ({ type: "broadcast", commands: [command] })) } }
-          : {}),
-      },
+      clients: clientsOf<Zab>({
+        operator: [first.slice(-1), changes],
+        client: [nodes, commands.map((command) => ({ type: "broadcast", commands: [command] }))],
+        compactor: [first.slice(-1), compacts ? [{ type: "compact", index: given.compacted, chunks: SNAPSHOT }] : []],
+      }),
       observers: {
         leaders: leadersObserver(view),
         committed: commitmentsObserver(view),
@@ -71,6 +73,7 @@ export default spec({
         primaryOrder,
         agreesWithLeader,
         historyIsHeld,
+        ...(compacts ? { snapshotsKeepMembers } : {}),
         /** Each committed transaction is on the disks of a quorum of some configuration. */
         committedIsDurable: (s: View) => {
           const settled = { voters: first, observers: [], oldVoters: [] };
@@ -104,6 +107,12 @@ export default spec({
                 return s.nodes.every(({ disk }) => disk.acceptedEpoch === 4) && s.history.leaders.length > 0;
               },
             }),
+        ...(compacts && joining.length > 0
+          ? {
+              /** A new member gets a snapshot in place of transactions. */
+              restored: (s: View) => joining.some((id) => s.node(id).disk.snapshot !== null),
+            }
+          : {}),
         ...(given.scenario === "replace-leader"
           ? {
               /** The leader has no vote any more, and another node leads. */
@@ -117,9 +126,24 @@ export default spec({
 
 function configurationsIn({ nodes }: { readonly nodes: Collection<NodeView<Zab>> }): readonly Configuration[] {
   return nodes
-    .map(({ disk }) => entriesOf(disk.log))
-    .flat()
-    .flatMap(({ entry }) => (entry.type === "configuration" ? [entry.configuration] : []));
+    .map(({ disk }) => disk)
+    .flatMap(({ log, snapshot }) => [
+      ...(snapshot?.configuration === undefined ? [] : [snapshot.configuration]),
+      ...configurationsAmong(entriesOf(log)),
+    ]);
+}
+
+function configurationsAmong(entries: readonly { readonly entry: Entry }[]): readonly Configuration[] {
+  return entries.flatMap(({ entry }) => (entry.type === "configuration" ? [entry.configuration] : []));
+}
+
+/** A snapshot has the last configuration among the transactions that it replaces. */
+function snapshotsKeepMembers({ nodes, history }: View): boolean {
+  return nodes.every(({ disk: { snapshot } }) => {
+    if (snapshot === null) return true;
+    const replaced = history.committed.filter(({ index }) => index <= snapshot.index);
+    return isEqual(snapshot.configuration, configurationsAmong(replaced).at(-1));
+  });
 }
 
 function isCommitted({ history }: { readonly history: Histories }, change: Reconfigure | undefined): boolean {

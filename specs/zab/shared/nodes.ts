@@ -7,6 +7,7 @@ import { zab, zabConfig } from "@quorate/core/zab";
 import type { Durable, Entry, Zab, ZabOptions } from "@quorate/core/zab";
 import type { Commitments } from "../../shared/log-histories.ts";
 import { running } from "../../shared/running.ts";
+import { SNAPSHOT } from "./properties.ts";
 
 export type Nodes = { readonly [name: string]: ClusterNode<Zab> };
 
@@ -70,6 +71,16 @@ export const COMMITTED: Earlier = {
   broadcast: ["first", "second"],
   committed: [first, second].map((entry, at) => ({ index: at + 1, entry, term: 3 })),
   disk: (self) => (self === "n1" ? disk(0) : disk(3, first, second)),
+};
+
+/** The same after these nodes have replaced the first transaction by a snapshot. */
+export const COMPACTED: Earlier = {
+  ...COMMITTED,
+  disk(self) {
+    const whole = COMMITTED.disk(self);
+    const snapshot = { index: 1, epoch: first.epoch, chunks: SNAPSHOT };
+    return self === "n1" ? whole : { ...whole, log: log.dropThrough(whole.log, 1), snapshot };
+  },
 };
 
 /**
