@@ -23,6 +23,7 @@ class Rig {
     },
     grantOf: (id) => (this.leases.has(id) ? (this.#grants.get(id) ?? null) : null),
     leases: () => [...this.leases.keys()],
+    pauseMs: 1_000,
   });
 
   /** The proposals since the last call. */
@@ -65,6 +66,26 @@ test("a lease ends when its time is over, not before, and is deleted once that i
   rig.clock.advance(60_000);
   expect(rig.proposed()).toEqual([]);
   expect(rig.lessor.renew("7")).toBeNull();
+});
+
+test("after a pause of the process, clients get time to renew their leases", () => {
+  const rig = new Rig();
+  rig.elect(1);
+  rig.grant("7", 5);
+  rig.grant("8", 5);
+  rig.clock.pause(60_000);
+  rig.clock.advance(4_999);
+  expect(rig.lessor.renew("7")).toEqual({ ttl: 5, grantedTtl: 5 });
+  rig.clock.advance(1);
+  expect(rig.proposed()).toEqual([expiry("8", 1)]);
+});
+
+test.each([[[1_400]], [[8_000, 8_000]]])("a lease ends in spite of pauses of %j ms", (pauses) => {
+  const rig = new Rig();
+  rig.elect(1);
+  rig.grant("7", 1);
+  for (const ms of pauses) rig.clock.pause(ms);
+  expect(rig.proposed()).toEqual([expiry("7", 1)]);
 });
 
 test("many leases end in parts, so that other commands need not wait for all of them", () => {

@@ -18,6 +18,8 @@ export type LessorOptions = {
   /** The number of the lease's grant, or null if there is no such lease. */
   readonly grantOf: (id: LeaseId) => number | null;
   readonly leases: () => Iterable<LeaseId>;
+  /** An alarm that is later than this shows that the process was paused. By default none does. */
+  readonly pauseMs?: number;
 };
 
 /** How often to look for expired leases. They may last longer by up to this time. */
@@ -32,6 +34,9 @@ const TAKEN_MAX = 5_000;
 
 /** After this time without an effect, an expiry is proposed again. */
 const RETRY_MS = 5_000;
+
+/** After a pause no lease ends for as long again, up to this time: clients could not renew them, and may have to connect again. */
+const GRACE_MS_MAX = 5_000;
 
 /** After this time without an effect, a leader repeats its claim to be the lessor. */
 const CLAIM_MS = 1_000;
@@ -177,11 +182,16 @@ export class Lessor {
     this.#arm();
   }
 
-  #arm(wait = LOOK_MS): void {
+  /** @param isGrace whether this is the wait after a pause. It is not repeated, so leases also end in a process that pauses often */
+  #arm(wait = LOOK_MS, isGrace = false): void {
     if (this.#ends === null || this.#ends.at.size === 0 || this.#cancel !== null) return;
-    this.#cancel = this.#options.clock.alarm(this.#options.clock.now() + wait, () => {
+    const { clock, pauseMs = Infinity } = this.#options;
+    const due = clock.now() + wait;
+    this.#cancel = clock.alarm(due, () => {
       this.#cancel = null;
-      this.#arm(this.#expire() < ENDED_MAX ? LOOK_MS : NEXT_MS);
+      const late = clock.now() - due;
+      if (late > pauseMs && !isGrace) this.#arm(Math.min(late, GRACE_MS_MAX), true);
+      else this.#arm(this.#expire() < ENDED_MAX ? LOOK_MS : NEXT_MS);
     });
   }
 
