@@ -2,7 +2,7 @@
 
 import { dirname } from "node:path";
 import { nodeId } from "@quorate/core";
-import type { NodeId, Plain, Signature } from "@quorate/core";
+import type { NodeId, Signature } from "@quorate/core";
 import { DroppedMessages } from "./admission/dropped.ts";
 import { withHistory } from "./admission/late-founder.ts";
 import { hintOnUnknown, openAdmission, openHeard } from "./admission/open.ts";
@@ -27,7 +27,6 @@ import { FEATURES, openMember } from "./open-member.ts";
 import type { MemberParts } from "./open-member.ts";
 import { loadProtocol, protocolNames } from "./protocols/load.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
-import { replacing } from "./replacing.ts";
 import { loadAllTls } from "./security/load-all.ts";
 import { watchAllTls } from "./security/renewal.ts";
 import type { Renewal } from "./security/renewal.ts";
@@ -37,8 +36,9 @@ import type { NodeEnd } from "./end-node.ts";
 import { endAll, SLOW_FLUSH_MS } from "./shutdown.ts";
 import { BootstrapError, newIdentity, ServedBeforeError } from "./server/bootstrap.ts";
 import type { AskCluster } from "./server/bootstrap.ts";
-import { firstVotersOf, IdentityError, readIdentity, writeIdentity } from "./server/identity.ts";
+import { firstVotersOf, readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
+import { demandCommitted, demandDurable } from "./server/lost-data.ts";
 import type { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
 import { demandRestored } from "./server/restore-mark.ts";
@@ -46,7 +46,6 @@ import { demandFree } from "./sockets/free-address.ts";
 import { membersOf } from "./store/index.ts";
 import { systemError } from "./storage/error.ts";
 import { openStorage, readableByOthers } from "./storage/index.ts";
-import type { Storage } from "./storage/index.ts";
 import { openSpans } from "./telemetry/open-spans.ts";
 import { openRecording } from "./recording/index.ts";
 import type { Recording } from "./recording/index.ts";
@@ -118,7 +117,10 @@ async function start<S extends Signature>(
   const { clientTls, peerTls } = await loadAllTls(options, (message) => log.warn({}, message), signal);
   demandRestored(options.dataDir);
   const known = readIdentity(options.dataDir);
-  const ask = (urls: readonly string[], question: Plain) => askAt({ urls, tls: peerTls, log }, question, JOIN_MS);
+  const askWithin = (ms: number): AskCluster => {
+    return (urls, question) => askAt({ urls, tls: peerTls, log }, question, ms);
+  };
+  const ask = askWithin(JOIN_MS);
   const identity = known ?? (await firstIdentity(options, ask));
   demandProtocol(identity, options);
   demandFirst(options.dataDir, identity, known !== null);
@@ -153,6 +155,8 @@ async function start<S extends Signature>(
     const admission = withHistory(record, others, { ...runnable, dataDir: options.dataDir, identity });
     const hasServed = known !== null || admission.standing === "admitted";
     await demandDurable(runnable, setup, storage, hasServed, options);
+    const resumed = storage.durable === null ? null : (runnable.resumption?.(setup.self, storage.durable) ?? null);
+    if (resumed !== null) await demandCommitted(resumed, identity, admission, askWithin(options.electionMs));
     if (known === null) writeIdentity(options.dataDir, identity);
     const file = options.recordingFile ?? options.traceFile ?? null;
     recording = file === null ? null : await recordingOf(runnable, setup, file, telemetry);
@@ -193,27 +197,6 @@ function setupOf(options: NodeOptions, identity: Identity): ProtocolSetup {
     commandsPerMessageMax: COMMANDS_PER_MESSAGE_MAX,
     bytesPerMessageMax: MESSAGE_BYTES,
   };
-}
-
-/**
- * Makes sure that the disk has some content. A member that has served before must not start with an empty disk, since its
- * promises would be lost.
- */
-async function demandDurable<S extends Signature>(
-  runnable: Runnable<S>,
-  setup: ProtocolSetup,
-  storage: Storage<S["durable"]>,
-  hasServed: boolean,
-  { dataDir }: NodeOptions,
-): Promise<void> {
-  if (storage.durable !== null) return;
-  if (hasServed) {
-    throw new IdentityError(
-      `${dataDir} belongs to the member ${setup.self}, but its database is gone. A member that has lost its ` +
-        `acknowledged data can lose the cluster's data: ${replacing("this member", runnable.changeMembership === null)}.`,
-    );
-  }
-  await storage.write(runnable.protocol.initial(runnable.config(setup)));
 }
 
 /** Records the protocol's inputs and results for `quorate-check recording`. */

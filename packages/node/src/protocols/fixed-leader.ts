@@ -1,7 +1,14 @@
 /** The fixed leader's settings for a node. */
 
 import { log } from "@quorate/core";
-import { firstLeader, fixedLeader, fixedLeaderConfig, knownLeader, leaderOf } from "@quorate/core/fixed-leader";
+import {
+  epochAfterFailover,
+  firstLeader,
+  fixedLeader,
+  fixedLeaderConfig,
+  knownLeader,
+  leaderOf,
+} from "@quorate/core/fixed-leader";
 import type { Durable, FixedLeader } from "@quorate/core/fixed-leader";
 import { isPing } from "@quorate/core/leader-log";
 import * as z from "zod";
@@ -83,6 +90,10 @@ export const fixedLeaderRunnable: Runnable<FixedLeader> = {
     const progress = leaderOf(state)?.progress ?? null;
     if (progress === null) return null;
     return progress.map(({ node: id, match, silent }) => ({ node: id, match, isActive: silent < silentHeartbeats }));
+  },
+
+  resumption(self, { leader, epoch, log: entries }) {
+    return leader === self ? { lastIndex: log.lastIndex(entries), replacedIn: epochAfterFailover(epoch) } : null;
   },
 
   keepsAcknowledged: true,

@@ -119,6 +119,8 @@ export type Runnable<S extends Signature> = {
    * Whether a member's log keeps all entries up to `match` as long as the term lasts. If it lacks some, its disk has lost them.
    */
   readonly keepsAcknowledged?: true;
+  /** Null or missing unless this member leads again after a start, without an election. */
+  resumption?(self: NodeId, durable: S["durable"]): Resumption | null;
   /** The commands in the log, committed or not. */
   logged(durable: S["durable"]): readonly Plain[];
   /** Missing if accepted commands enter the log at once. */
@@ -166,3 +168,10 @@ export type AnyRunnable = <R>(use: <S extends Signature>(runnable: Runnable<S>) 
 export function anyOf<S extends Signature>(runnable: Runnable<S>): AnyRunnable {
   return (use) => use(runnable);
 }
+
+/** The disk of a leader that goes on after a start. */
+export type Resumption = {
+  readonly lastIndex: number;
+  /** The first term that others can begin without this member. Its log has all that was committed in earlier ones. */
+  readonly replacedIn: number;
+};

@@ -27,6 +27,8 @@ export type Question =
   | { readonly type: "mayChange"; readonly change: MembershipChange }
   /** Asks a leader for the last entry that the member has acknowledged to it. */
   | { readonly type: "acknowledged" }
+  /** Asks for a member's term, and the last entry that it knows as committed. A leader asks this before it starts. Earlier versions don't know it. */
+  | { readonly type: "committed" }
   /** Tells a member where the asking one is. Earlier versions don't know it. */
   | { readonly type: "addresses"; readonly peerUrls: readonly string[] }
   /** Tells a member that messages from it were dropped. Earlier versions don't know it. */
@@ -52,6 +54,7 @@ const question: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("leases"), questions: z.array(leaseQuestion) }),
   z.strictObject({ type: z.literal("mayChange"), change }),
   z.strictObject({ type: z.literal("acknowledged") }),
+  z.strictObject({ type: z.literal("committed") }),
   z.strictObject({ type: z.literal("addresses"), peerUrls: z.array(z.string()) }),
   z.strictObject({ type: z.literal("dropped") }),
   z.strictObject({ type: z.literal("slowBallot") }),
@@ -108,7 +111,8 @@ const clusterAnswer: z.ZodType<ClusterAnswer> = z.strictObject({
 /** An entry that a member has acknowledged in a term. */
 export type Acknowledged = { readonly term: number; readonly index: number };
 
-const acknowledged: z.ZodType<Acknowledged | null> = z.strictObject({ term: z.number(), index: z.number() }).nullable();
+const position = z.strictObject({ term: z.number(), index: z.number() });
+const acknowledged: z.ZodType<Acknowledged | null> = position.nullable();
 
 type Answers = {
   readonly verdict: (value: Plain) => ForwardVerdict;
@@ -118,6 +122,7 @@ type Answers = {
   readonly cluster: (value: Plain) => ClusterAnswer;
   /** Null if the asked member does not lead, or does not know the other yet. */
   readonly acknowledged: (value: Plain) => Acknowledged | null;
+  readonly committed: (value: Plain) => { readonly term: number; readonly index: number };
 };
 
 /**
@@ -132,4 +137,5 @@ export const answers: Answers = {
   change: (value) => changeAnswer.parse(value),
   cluster: (value) => clusterAnswer.parse(value),
   acknowledged: (value) => acknowledged.parse(value),
+  committed: (value) => position.parse(value),
 };

@@ -88,6 +88,7 @@ export class Member implements Backend {
       ttlOf: (id) => leaseTtlOf(this.store(), id),
       grantOf: (id) => leaseGrantOf(this.store(), id),
       leases: () => leasesOf(this.store()),
+      pauseMs: options.electionMs,
     });
     this.#leases = new LeaseCalls({
       ...options,
@@ -329,6 +330,7 @@ export class Member implements Backend {
     const question = readQuestion(asked);
     if (question === null) throw new Error("This version does not know the question.");
     if (question.type === "cluster") return this.#cluster();
+    if (question.type === "committed") return { term: this.term, index: this.status().index };
     if (from === null) throw new Error(`Only a member of the cluster may ask for ${question.type}.`);
     switch (question.type) {
       case "propose": {

@@ -2,7 +2,7 @@
 
 import { cpSync, renameSync, rmSync } from "node:fs";
 import { nodeId } from "@quorate/core";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { protocols } from "../protocols/index.ts";
 import { LocalCluster } from "../testing/local-cluster.ts";
 import { answers } from "./member-words.ts";
@@ -52,4 +52,30 @@ test.each(noticing)("with %s, it ends and says why", async (protocol) => {
   let reason: unknown = null;
   while (reason === null) reason = await endOnOlderCopy(cluster);
   expect(reason).toBeInstanceOf(OlderCopyError);
+});
+
+test("a fixed leader does not start on one, however often it tries, and still does on its own directory", async () => {
+  const cluster = await LocalCluster.start(3, { protocol: "fixed-leader", recordingFile: null, electionMs: 60_000 });
+  onTestFinished(() => cluster.close());
+  const leader = await cluster.leader();
+  const follower = cluster.names.find((other) => other !== leader) ?? "";
+  const { dataDir } = cluster.optionsOf(leader);
+  const stopAsLeader = async () => {
+    vi.spyOn(cluster.node(leader).member, "retire").mockResolvedValue();
+    await cluster.stop(leader);
+  };
+  await cluster.write(leader, "key", "before the copy");
+  await stopAsLeader();
+  cpSync(dataDir, `${dataDir}.copy`, { recursive: true });
+  await cluster.run(leader);
+  await cluster.write(follower, "key", "after the copy");
+  await stopAsLeader();
+  renameSync(dataDir, `${dataDir}.own`);
+  renameSync(`${dataDir}.copy`, dataDir);
+  for (let tries = 0; tries < 5; tries++) await expect(cluster.run(leader)).rejects.toThrow(OlderCopyError);
+
+  rmSync(dataDir, { recursive: true });
+  renameSync(`${dataDir}.own`, dataDir);
+  await cluster.run(leader);
+  await cluster.write(follower, "key", "at last");
 });

@@ -19,13 +19,13 @@ import type { Question } from "./member-words.ts";
 export class OlderCopyError extends Error {
   constructor(
     memberId: MemberId,
-    leader: MemberId,
+    witness: MemberId,
     lost: { readonly from: number; readonly through: number },
     isFixed = false,
   ) {
     super(
       `The data directory of the member ${memberId} is an older copy: it lacks the entries ${lost.from} to ${lost.through}, which the ` +
-        `member had acknowledged to ${leader}. Such a member can lose the cluster's data: ${replacing("it", isFixed)}.`,
+        `member had acknowledged to ${witness}. Such a member can lose the cluster's data: ${replacing("it", isFixed)}.`,
     );
     this.name = "OlderCopyError";
   }
