@@ -15,5 +15,8 @@ test("a function is listed until a model runs it", () => {
 });
 
 test("a wrong name is refused", () => {
-  expect(coverage("zab/epoch")).toMatchObject({ status: 64, stderr: expect.stringContaining("zab/epoch names no model") });
+  expect(coverage("zab/epoch")).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining("zab/epoch names no model"),
+  });
 });
