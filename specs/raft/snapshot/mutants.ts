@@ -129,5 +129,15 @@ export default mutants([
     parameters: { earlier: "log", elections: 1, compactThrough: 2, chunks: 1 },
     property: "snapshotsHaveTerm",
   },
+  {
+    id: "two-snapshots-joined",
+    about: "A follower adds the chunks of its leader's next snapshot to those of the one before.",
+    source: "Ongaro and Ousterhout 2014, Figure 13, rule 2",
+    file: installSnapshot,
+    find: `role.incoming.index === index && role.incoming.term === term ? role.incoming : NO_CHUNKS`,
+    replace: `role.incoming`,
+    parameters: { earlier: "snapshot", compactThrough: 4, heartbeats: 1, member: true, ticks: 2, order: "fifo" },
+    property: "snapshotsWhole",
+  },
   ...guardMutants,
 ]);
