@@ -4,6 +4,7 @@ import { nodeId } from "@quorate/core";
 import type { NodeId, Plain } from "@quorate/core";
 import { groupOf, isSettled, multiPaxos, multiPaxosConfig } from "@quorate/core/multi-paxos";
 import type { Members, MultiPaxos, Reconfigure, Request, Timer } from "@quorate/core/multi-paxos";
+import { clientsOf } from "../../shared/clients.ts";
 import { logNodeSteps } from "../../shared/log-properties.ts";
 import { entriesOf } from "../../shared/log-view.ts";
 import { running } from "../../shared/running.ts";
@@ -79,12 +80,10 @@ export default spec({
       network: { order: given.order, loss: given.losses, duplication: 0 },
       timeouts: { election: given.elections, silence: given.silences, heartbeat: given.heartbeats, transfer: 0 },
       persistence: given.persistence,
-      clients: {
-        ...(given.rival ? {} : { operator: { to: nodes.slice(0, 1), requests: changes } }),
-        ...(commands.length > 0
-          ? { client: { to: nodes, requests: commands.map((command) => ({ type: "broadcast", commands: [command] })) } }
-          : {}),
-      },
+      clients: clientsOf<MultiPaxos>({
+        operator: [nodes.slice(0, 1), given.rival ? [] : changes],
+        client: [nodes, commands.map((command) => ({ type: "broadcast", commands: [command] }))],
+      }),
       observers: {
         totalOrder: totalOrderObserver<MultiPaxos>(given.rival ? RIVALS : []),
         accepted: acceptancesObserver,

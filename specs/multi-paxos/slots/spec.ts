@@ -1,8 +1,9 @@
 import { choice, cluster, flag, integer, isEqual, spec } from "@quorate/checker";
-import type { Client, ClusterState, NodeView } from "@quorate/checker";
+import type { ClusterState, NodeView } from "@quorate/checker";
 import { log } from "@quorate/core";
 import type { NodeId, Plain } from "@quorate/core";
 import type { MultiPaxos } from "@quorate/core/multi-paxos";
+import { clientsOf } from "../../shared/clients.ts";
 import { logNodeSteps } from "../../shared/log-properties.ts";
 import { primaryObserver, primaryOrder } from "../../shared/primary-order.ts";
 import type { PrimaryHistory } from "../../shared/primary-order.ts";
@@ -73,28 +74,18 @@ export default spec({
       faults: { crashStop: given.stops, crashRecovery: given.crashes },
       timeouts: { election: given.elections, silence: given.silences, heartbeat: given.heartbeats, transfer: 0 },
       persistence: given.persistence,
-      clients: {
-        ...client(
-          "client",
-          candidates,
-          commands.map((command) => ({ type: "broadcast", commands: [command] })),
-        ),
-        ...client(
-          "reader",
-          candidates,
-          Array.from({ length: given.reads }, (_, at) => ({ type: "read", id: at })),
-        ),
-        ...client(
-          "compactor",
+      clients: clientsOf<MultiPaxos>({
+        client: [candidates, commands.map((command) => ({ type: "broadcast", commands: [command] }))],
+        reader: [candidates, Array.from({ length: given.reads }, (_, at) => ({ type: "read", id: at }))],
+        compactor: [
           candidates,
           Array.from({ length: given.compactions }, () => ({ type: "compact", index: 1, chunks: SNAPSHOT })),
-        ),
-        ...client(
-          "operator",
+        ],
+        operator: [
           nodes.slice(0, 1),
           nodes.slice(1, 1 + given.transfers).map((to) => ({ type: "transferLeadership", to })),
-        ),
-      },
+        ],
+      }),
       observers: {
         totalOrder: totalOrderObserver<MultiPaxos>(),
         reads: readObserver<MultiPaxos>(given.reads),
@@ -157,15 +148,6 @@ export default spec({
     });
   },
 });
-
-/** A client, or none if it has no requests. */
-function client(
-  name: string,
-  to: readonly NodeId[],
-  requests: readonly MultiPaxos["request"][],
-): { readonly [name: string]: Client<MultiPaxos> } {
-  return requests.length === 0 ? {} : { [name]: { to, requests } };
-}
 
 function leads({ state }: NodeView<MultiPaxos>): boolean {
   return state !== null && view.isLeader(state);
