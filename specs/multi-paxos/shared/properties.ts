@@ -6,6 +6,7 @@ import { isQuorum, log, majorities } from "@quorate/core";
 import type { Log, NodeId } from "@quorate/core";
 import type { Durable, Entry, MultiPaxos, Progress, Timer } from "@quorate/core/multi-paxos";
 import { durableOf, entryIn } from "../../shared/log-view.ts";
+import { totalOrderAlways } from "../../shared/total-order.ts";
 import type { WithTotalOrder } from "../../shared/total-order.ts";
 import { view } from "./view.ts";
 
@@ -26,6 +27,20 @@ const leading = projection(({ state }: View) => {
   return { promised: state.durable.promised, progress: state.volatile.role.progress };
 });
 
+/** The invariants of a cluster in which a majority of `nodes` chooses each slot. */
+export function slotsAlways(nodes: readonly NodeId[]): {
+  readonly [name: string]: (state: WithTotalOrder & WithNodes) => boolean;
+} {
+  return {
+    ...totalOrderAlways,
+    oneProposal,
+    choiceStays: choiceStays(nodes),
+    promisesAreHeld,
+    acceptancesAreHeld,
+    snapshotsAreWhole,
+  };
+}
+
 /** A ballot has one proposal at most for each slot. */
 export function oneProposal({ nodes }: WithNodes): boolean {
   // Equal logs are the same object.
@@ -42,7 +57,7 @@ function haveSameProposals(one: Log<Entry>, other: Log<Entry>): boolean {
 }
 
 /** Delivered values stay on the disks of a majority: a chosen value is never replaced by another one. */
-export function choiceStays(nodes: readonly NodeId[]): (state: WithTotalOrder & WithNodes) => boolean {
+function choiceStays(nodes: readonly NodeId[]): (state: WithTotalOrder & WithNodes) => boolean {
   const { phase2 } = majorities(nodes);
   return ({ history, nodes: views }) => {
     const { order } = history.totalOrder;
@@ -95,7 +110,7 @@ function holds(disk: Durable, ballot: number, progress: Progress): boolean {
 export const SNAPSHOT: readonly string[] = ["s1", "s2"];
 
 /** Each node has all chunks of a snapshot, in their order. */
-export function snapshotsAreWhole({ nodes }: WithNodes): boolean {
+function snapshotsAreWhole({ nodes }: WithNodes): boolean {
   const snapshots = nodes.map(snapshotOf).filter((snapshot) => snapshot !== null);
   return snapshots.every(({ chunks }) => isEqual(chunks, SNAPSHOT));
 }

@@ -10,18 +10,10 @@ import type { PrimaryHistory } from "../../shared/primary-order.ts";
 import { linearizableReads, readObserver } from "../../shared/reads.ts";
 import type { ReadHistory } from "../../shared/reads.ts";
 import { refinesTotalOrder } from "../../shared/refines-total-order.ts";
-import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
+import { totalOrderObserver } from "../../shared/total-order.ts";
 import type { TotalOrderHistory } from "../../shared/total-order.ts";
 import { names, nodesOf } from "../shared/nodes.ts";
-import {
-  acceptancesAreHeld,
-  choiceStays,
-  oneProposal,
-  promisesAreHeld,
-  SNAPSHOT,
-  snapshotsAreWhole,
-  timersRun,
-} from "../shared/properties.ts";
+import { slotsAlways, SNAPSHOT, timersRun } from "../shared/properties.ts";
 import { view } from "../shared/view.ts";
 
 interface Histories {
@@ -92,13 +84,8 @@ export default spec({
         primaries: isOrdered ? primaryObserver(view) : { initial: {}, observe: (history) => history },
       },
       always: {
-        ...totalOrderAlways,
-        oneProposal,
-        choiceStays: choiceStays(nodes),
-        promisesAreHeld,
-        acceptancesAreHeld,
+        ...slotsAlways(nodes),
         linearizableReads,
-        snapshotsAreWhole,
         ...(isOrdered ? { primaryOrder } : {}),
       },
       nodeSteps: { ...logNodeSteps(view), timersRun: timersRun(candidates) },
