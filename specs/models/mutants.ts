@@ -29,7 +29,7 @@ export default mutants([
     about: "A node that misses its leader does not try to lead.",
     source: "Lamport 2001, section 3: if the leader fails, a new one is elected",
     file: `${core}/multi-paxos/roles.ts`,
-    find: `return role.type === "follower" ? changeRole(config, state, LEADERLESS) : unchanged(state);`,
+    find: `return role.type === "follower" ? changeRole(config, state, leaderlessAfter(role)) : unchanged(state);`,
     replace: `return unchanged(state);`,
     parameters: { protocol: "multi-paxos", nodes: "crash-stop" },
     property: "termination",

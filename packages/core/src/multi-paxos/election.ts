@@ -7,7 +7,7 @@ import type { Ballot } from "./ballot.ts";
 import { acceptorsOf, majorityOf } from "./config.ts";
 import { andThen, knownLeader, leaderOf, send, setTimer, unchanged, withRole } from "./effects.ts";
 import type { Agree } from "./messages.ts";
-import { awaitsParts, changeRole, promise, reachable } from "./roles.ts";
+import { awaitsParts, changeRole, leaderlessAfter, promise, reachable } from "./roles.ts";
 import type { Config, MultiPaxosState, MultiPaxosStep, Polling } from "./types.ts";
 
 /** There is no leader, or the attempt to become one has not succeeded in time. */
@@ -28,7 +28,9 @@ function tellEpoch(config: Config, state: MultiPaxosState): MultiPaxosStep {
 
 /** A higher ballot would end the work of a leader that this node alone misses, so it asks first. */
 function poll(config: Config, state: MultiPaxosState): MultiPaxosStep {
-  const role: Polling = { type: "polling", agreed: [config.self], highest: state.durable.promised };
+  const { incoming } = leaderlessAfter(state.volatile.role);
+  const kept = incoming === null ? {} : { incoming };
+  const role: Polling = { type: "polling", agreed: [config.self], highest: state.durable.promised, ...kept };
   return andThen(
     changeRole(config, state, role),
     (next) => ({ state: next, effects: acceptorsOf(config).map((node) => send(config, next, node, { type: "poll" })) }),

@@ -130,6 +130,19 @@ describe("compaction", () => {
     expect(sent(after(config, again, timeout("heartbeat"), from(c, 1, reply(2))).effects)).toEqual([]);
   });
 
+  test.each([
+    { owner: a, ballot: 1, restored: [{ chunks: ["s", "t"] }] },
+    { owner: b, ballot: 2, restored: [] },
+  ])("keeps chunks during polls, for the same ballot only: $ballot", ({ owner, ballot, restored }) => {
+    const config = configOf(c, { polls: true });
+    const install = { type: "install", index: 2, count: 2 } as const;
+    const half = after(config, started(config), from(a, 1, { ...install, chunk: 0, data: "s" }));
+    const polling = after(config, half, timeout("silence"), timeout("election"), timeout("election"));
+    expect(polling.state.volatile.role.type).toBe("polling");
+    const { effects } = after(config, polling, from(owner, ballot, { ...install, chunk: 1, data: "t" }));
+    expect(outputs(effects)).toMatchObject(restored);
+  });
+
   test("keeps what the receiver of a snapshot has accepted for later slots", () => {
     const config = configOf(c);
     const behind = after(config, started(config), from(a, 1, accept(2, [command(1, "z")])));

@@ -10,6 +10,12 @@ import type { Config, Follower, MultiPaxosState, MultiPaxosStep, Outside, Role, 
 /** A follower without a leader. */
 export const LEADERLESS: Follower = { type: "follower", isLed: false, held: 0, incoming: null };
 
+/** The same with the chunks that have arrived in `role`: a transfer may take longer than from one break of the line to the next. */
+export function leaderlessAfter(role: Role): Follower {
+  const incoming = role.type === "follower" || role.type === "polling" ? (role.incoming ?? null) : null;
+  return { ...LEADERLESS, incoming };
+}
+
 /** The role of a node that is not a member, while the acceptors in `begun` have everything of the earlier epochs. */
 export function outside({ nodes }: Config, begun: readonly NodeId[]): Outside {
   return { type: "outside", begun, isNeeded: begun.length <= nodes.length / 2 };
@@ -80,7 +86,7 @@ export function enterBallot(config: Config, state: MultiPaxosState, ballot: Ball
  */
 export function follow(config: Config, state: MultiPaxosState): MultiPaxosStep {
   const { role } = state.volatile;
-  const follower = role.type === "follower" && !awaitsParts(role) ? role : LEADERLESS;
+  const follower = role.type === "follower" && !awaitsParts(role) ? role : leaderlessAfter(role);
   const led = follower.isLed ? state : withBehind(state, null);
   return changeRole(config, led, { ...follower, isLed: true });
 }
@@ -91,5 +97,5 @@ export function onSilence(config: Config, state: MultiPaxosState): MultiPaxosSte
   if (role.type === "preparing" && awaitsParts(role)) {
     return changeRole(config, state, { type: "preparing", found: role.found, promises: role.promises });
   }
-  return role.type === "follower" ? changeRole(config, state, LEADERLESS) : unchanged(state);
+  return role.type === "follower" ? changeRole(config, state, leaderlessAfter(role)) : unchanged(state);
 }

@@ -54,7 +54,13 @@ export type Follower = {
 };
 
 /** This node misses its leader, and asks the others whether they do too. `highest` is the highest ballot that they name. */
-export type Polling = { readonly type: "polling"; readonly agreed: readonly NodeId[]; readonly highest: Ballot };
+export type Polling = {
+  readonly type: "polling";
+  readonly agreed: readonly NodeId[];
+  readonly highest: Ballot;
+  /** The chunks from the leader of the promised ballot, which may only be cut off for a while. */
+  readonly incoming?: IncomingSnapshot;
+};
 
 /** One acceptor's promise. Its proposals up to the slot `reached` have arrived, which are all if it `isWhole`. */
 export type PromiseFrom = {

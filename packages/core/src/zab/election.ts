@@ -6,13 +6,14 @@ import { discover } from "./discovery.ts";
 import { andThen, send, unchanged, withRole } from "./effects.ts";
 import { compare, endOf } from "./history.ts";
 import type { Vote } from "./messages.ts";
-import { changeRole, LOOKING } from "./roles.ts";
+import { changeRole, incomingOf, LOOKING } from "./roles.ts";
 import type { Config, ZabState, ZabStep } from "./types.ts";
 
-/** There is no leader, or it is lost. */
+/** There is no leader, or it is lost. Its chunks stay, since a transfer may take longer than from one break of the line to the next. */
 export function look(config: Config, state: ZabState): ZabStep {
+  const incoming = incomingOf(state.volatile.role);
   return andThen(
-    changeRole(config, state, LOOKING),
+    changeRole(config, state, incoming === null ? LOOKING : { ...LOOKING, incoming }),
     (next) => voteToAll(config, next),
     (next) => discoverIfSupported(config, next),
   );

@@ -8,7 +8,7 @@ import { withLog } from "./configuration.ts";
 import { andThen, send, unchanged, withRole } from "./effects.ts";
 import { agreedIndex, isSynchronised } from "./history.ts";
 import type { Ack, Commit, NewLeader, Propose, Snap } from "./messages.ts";
-import { follow } from "./roles.ts";
+import { follow, incomingOf } from "./roles.ts";
 import { acceptHistory } from "./synchronisation.ts";
 import type { Config, Entry, Index, ZabEffect, ZabState, ZabStep } from "./types.ts";
 
@@ -94,7 +94,7 @@ function takeChunks(config: Config, state: ZabState, from: NodeId, message: Snap
       acknowledge(config, next, from, message, agreedIndex(next)),
     );
   }
-  const incoming = role.type === "follower" ? role.incoming : null;
+  const incoming = incomingOf(role);
   const earlier = incoming?.index === index ? incoming : NO_CHUNKS;
   if (first !== chunkCount(earlier) && chunks.length > 0) return unchanged(state);
   const received = withChunks(earlier, chunks);

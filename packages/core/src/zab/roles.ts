@@ -4,7 +4,7 @@ import { refuseReads } from "../leader-log/index.ts";
 import { clearTimer, setTimer, withRole } from "./effects.ts";
 import type { NodeId } from "../protocol.ts";
 import { accepting } from "./history.ts";
-import type { Config, Epoch, Looking, Role, Timer, ZabState, ZabStep } from "./types.ts";
+import type { Config, Epoch, IncomingSnapshot, Looking, Role, Timer, ZabState, ZabStep } from "./types.ts";
 
 /** A node does not remember whether it has heard of its epoch only, so it assumes a promise. */
 export const LOOKING: Looking = { type: "looking", supporters: [], hasPromised: true };
@@ -42,13 +42,18 @@ export function enterEpoch(config: Config, state: ZabState, epoch: Epoch): ZabSt
   const { durable, volatile } = state;
   const acceptedEpoch = Math.min(epoch, durable.acceptedEpoch + EPOCH_RISE_MAX);
   const entered = { ...state, durable: accepting(config, durable, acceptedEpoch, null) };
-  const looking = volatile.role.type === "looking" ? volatile.role : LOOKING;
-  return changeRole(config, entered, { ...looking, hasPromised: false });
+  const { supporters } = volatile.role.type === "looking" ? volatile.role : LOOKING;
+  return changeRole(config, entered, { type: "looking", supporters, hasPromised: false });
 }
 
 /** Follows `leader` in the accepted epoch after a message from it. */
 export function follow(config: Config, state: ZabState, leader: NodeId): ZabStep {
   const { role } = state.volatile;
   const isFollowing = role.type === "follower" && role.leader === leader;
-  return changeRole(config, state, isFollowing ? role : { type: "follower", leader, incoming: null });
+  return changeRole(config, state, isFollowing ? role : { type: "follower", leader, incoming: incomingOf(role) });
+}
+
+/** The chunks that have arrived in the accepted epoch. They are all from one node, since only one gets a quorum for an epoch. */
+export function incomingOf(role: Role): IncomingSnapshot | null {
+  return role.type === "follower" || role.type === "looking" ? (role.incoming ?? null) : null;
 }

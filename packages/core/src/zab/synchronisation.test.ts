@@ -94,6 +94,18 @@ describe("phase 2, synchronisation", () => {
     expect(second.state.durable).toEqual({ ...disk(0, [], { snapshot }), acceptedEpoch: 3 });
   });
 
+  test.each([
+    { leader: c, epoch: 3, restored: [{ chunks: ["s1", "s2"] }] },
+    { leader: a, epoch: 4, restored: [] },
+  ])("a node that misses its leader keeps chunks for the same epoch only: $epoch", ({ leader, epoch, restored }) => {
+    const chunk = { type: "snap", index: 2, indexEpoch: 1, count: 2, beginning: 3, round: 0 } as const;
+    const first = from(c, 3, { ...chunk, first: 0, chunks: ["s1"] });
+    const { state } = after(b, started(b), first, { type: "timeout", timer: "silence" });
+    expect(state.volatile.role.type).toBe("looking");
+    const { effects } = after(b, state, from(leader, epoch, { ...chunk, first: 1, chunks: ["s2"] }));
+    expect(outputs(effects)).toMatchObject(restored);
+  });
+
   test("a snapshot that a follower's history contains changes nothing: later transactions may be acknowledged", () => {
     const follower = started(b, disk(3, ["3x", "3y", "3z"]));
     const chunk = { type: "snap", index: 2, indexEpoch: 3, first: 0, chunks: ["s"], count: 1, beginning: 0, round: 0 };

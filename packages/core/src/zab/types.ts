@@ -65,6 +65,8 @@ export type Looking = {
   readonly supporters: readonly NodeId[];
   /** Whether this node may have acknowledged its accepted epoch to a leader already. It does so to one at most. */
   readonly hasPromised: boolean;
+  /** The chunks from the leader of the accepted epoch, which may only be cut off for a while. */
+  readonly incoming?: IncomingSnapshot;
 };
 
 /** The received part of a snapshot from the leader. */

@@ -146,6 +146,7 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),
+  // Without polls, a new ballot follows the silence.
   dropsChunks: (timer, { volatile: { role } }) =>
     timer === "silence" && role.type === "follower" && role.incoming !== null,
   withChunk(message, of) {

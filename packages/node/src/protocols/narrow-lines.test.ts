@@ -86,18 +86,20 @@ function testLines<S extends Signature>(runnable: Runnable<S>): void {
       await members.until("it has caught up", allowedMs(10 * MB), hasCaughtUp);
     });
 
-    // With Zab, a member has to drop its chunks before it can answer its neighbour's vote.
-    test.each(runnable.name === "zab" ? [1] : [1, 2])(
-      "a member gets a snapshot although its site of %i is cut off for 3 s again and again",
-      async (count) => {
+    test.each([
+      [1, 3_000],
+      [2, 5_000],
+    ])(
+      "a member gets a snapshot although its site of %i is cut off for %i ms again and again",
+      async (count, breakMs) => {
         const { members, behind, third, hasCaughtUp } = await sendingSnapshot(
           seed,
           values(200, MB / 10),
           2 * count + 1,
         );
-        for (let ms = 0; ms < allowedMs(20 * MB) && !hasCaughtUp(); ms += 23_000) {
+        for (let ms = 0; ms < allowedMs(20 * MB) && !hasCaughtUp(); ms += 20_000 + breakMs) {
           await members.wait(20_000);
-          await members.stall([behind, third].slice(0, count), 3_000);
+          await members.stall([behind, third].slice(0, count), breakMs);
         }
         expect(hasCaughtUp()).toBe(true);
       },

@@ -108,8 +108,6 @@ export const zabRunnable: Runnable<Zab> = {
   logged: ({ log: entries }) => commandsIn(entries),
   snapshot: checkpointOf,
   deliveries: ({ log: entries }, after, through) => deliveriesWithin(entries, after, through),
-  dropsChunks: (timer, { volatile: { role } }) =>
-    timer === "silence" && role.type === "follower" && role.incoming !== null,
   withChunk: (message, of) => (message.type === "snap" ? { ...message, chunks: message.chunks.map(of) } : message),
 
   restored(chunks, term) {

@@ -97,7 +97,8 @@ for (const protocol of protocols.values()) {
         await halfway();
         await miss("second", 2.2 * SHORT_LOG, 32_000);
         trio.bytes = 0;
-        await expectCurrent({ seconds: 4, copies: 1.9 });
+        // Multi-Paxos sends the rest of the first snapshot. Both in full would be 2.2 copies.
+        await expectCurrent({ seconds: 4, copies: runnable.name === "multi-paxos" ? 2.1 : 1.9 });
       });
     });
   });
