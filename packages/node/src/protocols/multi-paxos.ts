@@ -123,6 +123,22 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
     hasBystanders: true,
   },
 
+  takeover: {
+    givesUpFor(timer, state, { heartbeatMs, electionMs }) {
+      const leader = leaderOf(state);
+      if (timer !== "heartbeat" || leader === null || state.volatile.delivered >= leader.beginning) return [];
+      const { nodes } = groupOf(state);
+      const silentMax = Math.floor(electionMs / heartbeatMs);
+      const missed = leader.progress.filter(({ node, silent }) => nodes.includes(node) && silent + 1 >= silentMax);
+      return missed.length < nodes.length / 2 ? [] : missed.map(({ node }) => node);
+    },
+    missesLeader(timer, { durable, volatile: { role, delivered } }) {
+      if (timer !== "silence" || role.type !== "follower" || !role.isLed) return false;
+      const undecided = log.slice(durable.log, delivered + 1, log.lastIndex(durable.log));
+      return undecided.some((entry) => entry.type !== "hole" && entry.ballot < durable.promised);
+    },
+  },
+
   view(config, state) {
     const { nodes, learners } = groupOf(state);
     return {

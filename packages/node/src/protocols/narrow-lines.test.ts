@@ -65,6 +65,23 @@ function testLines<S extends Signature>(runnable: Runnable<S>): void {
     },
   );
 
+  test.runIf(runnable.failover === null).each([
+    { size: 3, haveValues: true, ms: allowedMs(2 * MB) },
+    { size: 5, haveValues: true, ms: allowedMs(2 * MB) },
+    { size: 3, haveValues: false, ms: 4_000 },
+  ])(
+    `${runnable.name}: a new leader commits although heartbeats wait behind values: %o`,
+    async ({ size, haveValues, ms }) => {
+      const { members, leader, narrow } = await started({ roundTripMs: 40, size, seed: 1 });
+      members.lines.hasOneQueue = true;
+      if (!haveValues) narrow();
+      members.request(leader, { type: "broadcast", commands: values(2, MB) });
+      members.kill(leader);
+      narrow();
+      expect(await members.leader(ms)).not.toBe(leader);
+    },
+  );
+
   describe.each(SEEDS)(`${runnable.name} with seed %i`, (seed) => {
     test.runIf(runnable.failover === null).each([
       { count: 6, bytes: MB, roundTripMs: 40, asksBeforeElection: false },

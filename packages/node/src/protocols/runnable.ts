@@ -77,6 +77,18 @@ export type Ballots<S extends Signature> = {
   readonly hasBystanders: boolean;
 };
 
+/** The timers that depose a leader, if each new one has to send all undecided values again: see `QueuedHeartbeats`. */
+export type Takeover<S extends Signature> = {
+  /** If this timer would now make a leader give up before these values are decided: the voters that don't answer. Otherwise none. */
+  readonly givesUpFor: (
+    timer: S["timer"],
+    state: State<S>,
+    setup: Pick<ProtocolSetup, "heartbeatMs" | "electionMs">,
+  ) => readonly NodeId[];
+  /** Whether this timer would now make a follower look for another leader, while it has undecided values of an earlier one. */
+  readonly missesLeader: (timer: S["timer"], state: State<S>) => boolean;
+};
+
 /** A protocol that a node can run. */
 export type Runnable<S extends Signature> = {
   readonly name: string;
@@ -101,6 +113,8 @@ export type Runnable<S extends Signature> = {
   hasEntries(message: S["message"]): boolean;
   /** Missing if the protocol elects a leader by short messages alone. */
   readonly ballots?: Ballots<S>;
+  /** Missing if a new leader only sends what the others lack. */
+  readonly takeover?: Takeover<S>;
   /** Whether the protocol would drop a message now, but can use it soon. Without this function, none is early. */
   isEarly?(message: S["message"], state: State<S>): boolean;
   /**

@@ -28,6 +28,8 @@ export class FakeLines {
   bytesPerSecond: number = Infinity;
   /** If not null, only the lines from this member have that limit. */
   slowSender: NodeId | null = null;
+  /** Whether both connections share one deep queue, so that no message overtakes another. */
+  hasOneQueue = false;
   /** The time that any message takes. */
   delayMs = 0;
   /** A member that is far from the others, and the time that its messages take in each direction. */
@@ -52,8 +54,8 @@ export class FakeLines {
     const isLong = bytes >= LONG_BYTES;
     if (isLong) this.longBytes += bytes;
     const isLimited = this.bytesPerSecond !== Infinity && (this.slowSender ?? from) === from;
-    if ((bytes < TINY_BYTES && !isInOrder) || !isLimited) return arrive();
-    const isBulk = isLong || isInOrder;
+    const isBulk = isLong || isInOrder || this.hasOneQueue;
+    if ((bytes < TINY_BYTES && !isBulk) || !isLimited) return arrive();
     const begin = this.#freeAt(from, to, isBulk);
     const end = begin + (1_000 * bytes) / this.bytesPerSecond;
     const carried = { from, to, isBulk, at: this.#clock.now(), begin, end };
