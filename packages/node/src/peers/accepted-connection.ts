@@ -9,6 +9,7 @@ import { FrameError, frameOf } from "./frames.ts";
 import type { Frame } from "./frames.ts";
 import { FrameDecoder, VersionError } from "./frame-decoder.ts";
 import { FrameTimes } from "./frame-times.ts";
+import type { FullLine } from "./full-line.ts";
 import type { PeerLimits, PeersOptions } from "./types.ts";
 import { PREFACE, readHello, readMessage, readNumbered, refusal, shortened, WIRE_VERSION } from "./handshake.ts";
 import type { Hello, Refusal } from "./handshake.ts";
@@ -19,6 +20,7 @@ export type AcceptedConnectionOptions = {
   readonly limits: PeerLimits;
   /** A member's addresses, or null if there is no such member. */
   urlsOf(node: NodeId): readonly string[] | null;
+  lineTo(node: NodeId): FullLine | undefined;
   /** Called when the hello was accepted. */
   onAccepted(inbound: AcceptedConnection, hello: Hello): void;
   /** Called when the connection is closed because of a fault of the other side. */
@@ -106,13 +108,17 @@ export class AcceptedConnection {
   /** Called once for each ping interval, to detect a silent other side. */
   onTick(): void {
     if (this.#hello === null) return;
+    const line = this.#hello.type === "member" ? this.#options.lineTo(this.#hello.from) : undefined;
     // On a slow line its ping waits behind long data. It would give up, and send them again from the start.
-    if (this.#isHeard && !this.#hasWritten) this.#write(frameOf("pong", true));
+    if (this.#isHeard && !this.#hasWritten) {
+      this.#write(frameOf("pong", true));
+      line?.onLatePing();
+    }
     this.#hasWritten = false;
     this.#missed = this.#isHeard ? 0 : this.#missed + 1;
     this.#isHeard = false;
     // If the other side still runs, it detects the problem first, so that only one of the two logs it.
-    if (this.#missed > this.#options.limits.missedPingsMax) this.#end(`no answer to ${this.#missed} pings`);
+    if (this.#missed > (line ?? this.#options.limits).missedPingsMax) this.#end(`no answer to ${this.#missed} pings`);
   }
 
   #end(reason: string): void {

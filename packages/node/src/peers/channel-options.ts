@@ -1,4 +1,5 @@
 import type { TlsIdentity } from "../security/tls.ts";
+import type { FullLine } from "./full-line.ts";
 import type { Hello } from "./handshake.ts";
 import type { PeerIntroduction, PeerLimits, PeerLog, Removal } from "./types.ts";
 
@@ -8,6 +9,8 @@ export type ChannelOptions = {
   /** Called for each connection, since certificates are renewed. */
   readonly tls: () => TlsIdentity | null;
   readonly limits: PeerLimits;
+  /** Shared by all connections with the same member. */
+  readonly line?: FullLine;
   readonly log: PeerLog;
   readonly introduction: PeerIntroduction | null;
   /** Whether another connection to the same peer is open. Then this one will be soon, and as much may wait for it as afterwards. */

@@ -285,6 +285,7 @@ export class Channel {
     this.#log.onOpen(url);
     this.#pings = new Pings({
       limits: this.#options.limits,
+      missedPingsMax: () => (this.#options.line ?? this.#options.limits).missedPingsMax,
       send: () => {
         this.#arrivals.onPing();
         this.#queue.push({ frame: PING, number: null });
@@ -308,6 +309,7 @@ export class Channel {
       case "pong":
         // Other pongs are only signs of life.
         if (readMessage(body) === null) this.#pings?.onPong();
+        else this.#options.line?.onLatePing();
         if (this.#arrivals.needsPing) this.#pings?.pingNow();
         break;
       case "answer": {

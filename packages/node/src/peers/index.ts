@@ -7,6 +7,7 @@ import type { NodeId, Plain } from "@quorate/core";
 import type { TlsIdentity } from "../security/tls.ts";
 import { Channel } from "./channel.ts";
 import { frameOf } from "./frames.ts";
+import { FullLine } from "./full-line.ts";
 import { MessageFrames } from "./message-frames.ts";
 import { Listener } from "./listener.ts";
 import { PeerError, peerLimits } from "./types.ts";
@@ -17,7 +18,12 @@ export { RateLimitedLog } from "./rate-limited-log.ts";
 export { PeerError, peerLimits } from "./types.ts";
 export type { PeerAddress, PeerLog, Peers, PeersOptions, PeerStatus } from "./types.ts";
 
-type Peer = { readonly urls: readonly string[]; readonly prompt: Channel; readonly bulk: Channel };
+type Peer = {
+  readonly urls: readonly string[];
+  readonly line: FullLine;
+  readonly prompt: Channel;
+  readonly bulk: Channel;
+};
 
 /** @throws Error (by rejection) if it can't listen on an address */
 export async function openPeers(options: PeersOptions): Promise<Peers> {
@@ -31,7 +37,7 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
   const listener = new Listener(
     options,
     limits,
-    (node) => peers.get(node)?.urls ?? null,
+    (node) => peers.get(node),
     (node) => {
       const channels = peers.get(node);
       channels?.prompt.onPeerUp();
@@ -40,12 +46,13 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
   );
   const addresses = await listener.open();
 
-  const channelTo = (peer: NodeId, urls: readonly string[], channel: ChannelName): Channel =>
+  const channelTo = (peer: NodeId, urls: readonly string[], line: FullLine, channel: ChannelName): Channel =>
     new Channel({
       hello: { type: "member", clusterId, from: self, to: peer, channel },
       urls,
       tls: () => tls,
       limits,
+      line,
       log,
       introduction: options.introduction ?? null,
       isPeerReached: () => peers.get(peer)?.prompt.isOpen ?? false,
@@ -80,14 +87,15 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
     setPeer(peer, urls) {
       const known = peers.get(peer);
       if (isClosed || (known !== undefined && isSameList(known.urls, urls))) return;
+      const line = known?.line ?? new FullLine(limits);
       // Incoming connections stay, since it is the same member at another address.
       const renewed = (name: ChannelName): Channel => {
         if (known?.[name].continueWith(urls) === true) return known[name];
         known?.[name].close(`${peer} has other addresses now`);
-        return channelTo(peer, urls, name);
+        return channelTo(peer, urls, line, name);
       };
       const [prompt, bulk] = [renewed("prompt"), renewed("bulk")];
-      peers.set(peer, { urls, prompt, bulk });
+      peers.set(peer, { urls, line, prompt, bulk });
       prompt.start();
       if (prompt.isOpen) bulk.start();
     },

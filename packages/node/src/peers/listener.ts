@@ -9,6 +9,7 @@ import { hostToListenOn } from "../config/urls.ts";
 import { trustFault } from "../security/names.ts";
 import { serverOptions } from "../security/tls.ts";
 import type { TlsIdentity } from "../security/tls.ts";
+import type { FullLine } from "./full-line.ts";
 import { RateLimitedLog } from "./rate-limited-log.ts";
 import { AcceptedConnection } from "./accepted-connection.ts";
 import type { PeerAddress, PeerLimits, PeersOptions } from "./types.ts";
@@ -20,11 +21,13 @@ const KEEP_ALIVE_MS = 5_000;
 /** A connection from its first packet on. With TLS, `inbound` is set after the handshake. */
 type Guest = { readonly raw: Socket; inbound: AcceptedConnection | null };
 
+/** Finds what is known about a member, if there is such a member. */
+type PeerOf = (node: NodeId) => { readonly urls: readonly string[]; readonly line: FullLine } | undefined;
+
 export class Listener {
   readonly #options: PeersOptions;
   readonly #limits: PeerLimits;
-  /** A member's addresses, or null if there is no such member. */
-  readonly #urlsOf: (node: NodeId) => readonly string[] | null;
+  readonly #peerOf: PeerOf;
   readonly #onMember: (node: NodeId) => void;
   readonly #complaints: RateLimitedLog;
   readonly #servers: Server[] = [];
@@ -36,15 +39,10 @@ export class Listener {
   readonly #ticks: NodeJS.Timeout;
 
   /** `onMember` is called when a member has connected. */
-  constructor(
-    options: PeersOptions,
-    limits: PeerLimits,
-    urlsOf: (node: NodeId) => readonly string[] | null,
-    onMember: (node: NodeId) => void,
-  ) {
+  constructor(options: PeersOptions, limits: PeerLimits, peerOf: PeerOf, onMember: (node: NodeId) => void) {
     this.#options = options;
     this.#limits = limits;
-    this.#urlsOf = urlsOf;
+    this.#peerOf = peerOf;
     this.#onMember = onMember;
     this.#complaints = new RateLimitedLog(options.log, "a connection from a peer was ended");
     this.#tls = options.tls;
@@ -172,7 +170,8 @@ export class Listener {
       peers: this.#options,
       tls: this.#tls,
       limits: this.#limits,
-      urlsOf: this.#urlsOf,
+      urlsOf: (node) => this.#peerOf(node)?.urls ?? null,
+      lineTo: (node) => this.#peerOf(node)?.line,
       onAccepted: (inbound, hello) => {
         this.#onAccepted(inbound, hello);
       },

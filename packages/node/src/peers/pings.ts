@@ -6,7 +6,8 @@
 import type { PeerLimits } from "./types.ts";
 
 export type PingsOptions = {
-  readonly limits: Pick<PeerLimits, "pingMs" | "missedPingsMax">;
+  readonly limits: Pick<PeerLimits, "pingMs">;
+  readonly missedPingsMax: () => number;
   readonly send: () => void;
   readonly onRoundTrip: (ms: number) => void;
   /** Called if there was no sign of life for so many intervals. */
@@ -88,10 +89,10 @@ export class Pings {
   }
 
   #onInterval(): void {
-    const { limits, onSilent } = this.#options;
+    const { missedPingsMax, onSilent } = this.#options;
     this.#missed = this.#isHeard ? 0 : this.#missed + 1;
     this.#isHeard = false;
-    if (this.#missed >= limits.missedPingsMax) return onSilent(this.#missed);
+    if (this.#missed >= missedPingsMax()) return onSilent(this.#missed);
     if (this.#open === null) this.#ping();
     else if (++this.#open.waited >= BACKED_UP_INTERVALS && this.#line === "clear") this.#line = "backedUp";
   }

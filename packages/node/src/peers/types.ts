@@ -37,7 +37,7 @@ export type PeerLimits = {
   /** The maximum duration of a stranger's connection. */
   readonly strangerMs: number;
   readonly pingMs: number;
-  /** After so many pings without any data from the other side, the connection is closed. */
+  /** After so many pings without any data from the other side, the connection is closed. On a full line, later: see `FullLine`. */
   readonly missedPingsMax: number;
   readonly backoffMinMs: number;
   readonly backoffMaxMs: number;
