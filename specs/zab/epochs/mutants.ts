@@ -241,5 +241,15 @@ export default mutants([
     parameters: { nodes: 2, clients: 1, heartbeats: 3, patience: 3, repeatsEpoch: true, pings: "on", order: "fifo" },
     property: "steppedDown",
   },
+  {
+    id: "chunks-of-two-leaders",
+    about: "A node keeps the received part of a snapshot when a later epoch begins.",
+    source: "packages/core/src/zab/README.md, SNAP",
+    file: roles,
+    find: `{ type: "looking", supporters, hasPromised: false }`,
+    replace: `{ type: "looking", supporters, hasPromised: false, incoming: incomingOf(volatile.role) }`,
+    parameters: { begin: "compacted", commands: 0, silences: 1, heartbeats: 1, order: "fifo" },
+    property: "snapshotsAreWhole",
+  },
   ...guardMutants,
 ]);

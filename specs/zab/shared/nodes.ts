@@ -7,7 +7,7 @@ import { zab, zabConfig } from "@quorate/core/zab";
 import type { Durable, Entry, Zab, ZabOptions } from "@quorate/core/zab";
 import type { Commitments } from "../../shared/log-histories.ts";
 import { running } from "../../shared/running.ts";
-import { SNAPSHOT } from "./properties.ts";
+import { OTHER_CHUNKS, SNAPSHOT } from "./properties.ts";
 
 export type Nodes = { readonly [name: string]: ClusterNode<Zab> };
 
@@ -78,7 +78,7 @@ export const COMPACTED: Earlier = {
   ...COMMITTED,
   disk(self) {
     const whole = COMMITTED.disk(self);
-    const snapshot = { index: 1, epoch: first.epoch, chunks: SNAPSHOT };
+    const snapshot = { index: 1, epoch: first.epoch, chunks: self === "n2" ? OTHER_CHUNKS : SNAPSHOT };
     return self === "n1" ? whole : { ...whole, log: log.dropThrough(whole.log, 1), snapshot };
   },
 };

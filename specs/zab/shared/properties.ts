@@ -51,13 +51,15 @@ export function epochOrder({ disk: before }: View, { disk: after }: View): boole
   return before.currentEpoch <= after.currentEpoch && after.currentEpoch <= after.acceptedEpoch;
 }
 
-/** The chunks of all snapshots in the models. */
+/** The chunks of the snapshots that nodes make in the models. */
 export const SNAPSHOT: readonly string[] = ["s1", "s2"];
+/** The same data in other chunks: each node cuts its snapshot in its own way. */
+export const OTHER_CHUNKS: readonly string[] = ["t1", "t2"];
 
 /** Each node has all chunks of a snapshot, in their order. */
 export function snapshotsAreWhole({ nodes }: WithNodes): boolean {
   const snapshots = nodes.map(snapshotOf).filter((snapshot) => snapshot !== null);
-  return snapshots.every(({ chunks }) => isEqual(chunks, SNAPSHOT));
+  return snapshots.every(({ chunks }) => isEqual(chunks, SNAPSHOT) || isEqual(chunks, OTHER_CHUNKS));
 }
 
 /** The timers run that the node's role needs, and no others. */
