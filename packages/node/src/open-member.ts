@@ -5,6 +5,7 @@ import type { Signature } from "@quorate/core";
 import type { Admission } from "./admission/admission.ts";
 import type { DroppedMessages } from "./admission/dropped.ts";
 import type { HeardDirectories } from "./admission/heard.ts";
+import { NAMED_PROTOCOL } from "./admission/introduction.ts";
 import { listingOf } from "./admission/prepare.ts";
 import type { Listing } from "./admission/rules.ts";
 import type { NodeOptions } from "./config/options.ts";
@@ -33,7 +34,13 @@ const UNFINISHED_COMPACTIONS = "unfinishedCompactions";
 /** A member with this feature reads a snapshot whose history has segments. */
 const SEGMENTS = "segments";
 
-export const FEATURES: readonly string[] = [ENCODED_PAGES, UNFINISHED_COMPACTIONS, LEASE_LOTS, SEGMENTS];
+export const FEATURES: readonly string[] = [
+  ENCODED_PAGES,
+  UNFINISHED_COMPACTIONS,
+  LEASE_LOTS,
+  SEGMENTS,
+  NAMED_PROTOCOL,
+];
 
 /** The share of a snapshot's commands that stay in the log, for members that lack a few. */
 const KEPT_SHARE = 0.05;

@@ -9,17 +9,25 @@
 import type { Plain } from "@quorate/core";
 import { isSameSet } from "../same-set.ts";
 import type { MemberId } from "../store/types.ts";
-import { AdmissionError, reasonOf } from "./error.ts";
+import { AdmissionError, otherProtocolError, reasonOf } from "./error.ts";
 import { isRestored } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { isFounder, isSupported, majorityOf, mayBeginWithout, mismatchOf, mismatchOfDirectory } from "./rules.ts";
 import type { Listing } from "./rules.ts";
-import { introductionOf, isOfEarlierVersion, questionOf, readIntroduction, readReception } from "./introduction.ts";
+import {
+  introductionOf,
+  isOfEarlierVersion,
+  NAMED_PROTOCOL,
+  questionOf,
+  readIntroduction,
+  readReception,
+} from "./introduction.ts";
 import type { Introduction, Mismatch, Reception } from "./introduction.ts";
 
 export type AdmissionOptions = {
   readonly self: MemberId;
   readonly dataDir: string;
+  readonly protocol: string;
   readonly record: AdmissionRecord;
   /** Writes a changed record to disk. */
   readonly write: (record: AdmissionRecord) => void;
@@ -44,7 +52,7 @@ export type AdmissionOptions = {
   /** Called if a restored directory continues although this member has another history. */
   readonly onOldMember: (member: MemberId) => void;
   /** Called if this member can't take part with this directory. */
-  readonly onRefused: (error: AdmissionError) => void;
+  readonly onRefused: (error: Error) => void;
 };
 
 export class Admission {
@@ -56,6 +64,8 @@ export class Admission {
   readonly #listings = new Map<MemberId, Listing>();
   /** The members whose data don't belong to the same history. */
   readonly #mismatched = new Set<MemberId>();
+  /** The protocol that each member has named last. */
+  readonly #protocols = new Map<MemberId, string | undefined>();
   /** Whether a member that takes part has answered. Nothing else shows that the cluster has begun. */
   #hasBegun = false;
 
@@ -80,8 +90,8 @@ export class Admission {
   }
 
   /** The first question to each member that this one connects to. */
-  question(): Plain {
-    return questionOf(this.#introduction());
+  question(features: readonly string[] = []): Plain {
+    return questionOf(this.#introduction(features.includes(NAMED_PROTOCOL)));
   }
 
   /**
@@ -92,9 +102,13 @@ export class Admission {
     const other = readIntroduction(asked);
     if (other === null) return null;
     const mismatch = from === null || from === other.member ? this.#mismatchOf(other) : "otherDirectory";
-    if (mismatch === null && from !== null) this.#meet(other);
+    if (mismatch === null && from !== null && this.#otherProtocolOf(other) === null) this.#meet(other);
     const wasFounding = this.#record.known[other.member]?.wasFounding ?? false;
-    const reception = { own: this.#introduction(), mismatch, wasFounding } satisfies Reception;
+    const reception = {
+      own: this.#introduction(other.protocol !== undefined),
+      mismatch,
+      wasFounding,
+    } satisfies Reception;
     const isReplaced =
       mismatch === "otherHistory" && this.isAdmitted && other.standing !== "admitted" && isRestored(other);
     const voters = this.#options.voters();
@@ -107,10 +121,15 @@ export class Admission {
     if (reception === null) return "its answer to the introduction is not of this version";
     const { own: other, mismatch: theirs, wasFounding } = reception;
     const mismatch = theirs ?? this.#mismatchOf(other);
-    if (mismatch !== null) {
-      this.#onMismatch(reception);
-      return reasonOf(mismatch, this.isAdmitted && theirs === null ? of : this.#options.self);
+    // A lost disk or another history comes first, since the right protocol would not mend it.
+    if (mismatch !== null) this.#onMismatch(reception);
+    this.#protocols.set(of, other.protocol);
+    const protocol = this.#otherProtocolOf(other);
+    if (protocol !== null) {
+      this.#onOtherProtocol(protocol);
+      return `it runs --protocol ${protocol}, and this member ${this.#options.protocol}: all members need the same`;
     }
+    if (mismatch !== null) return reasonOf(mismatch, this.isAdmitted && theirs === null ? of : this.#options.self);
     this.#mismatched.delete(of);
     this.#meet(other);
     if (this.isAdmitted) return null;
@@ -164,8 +183,21 @@ export class Admission {
     return this.#options.waitsForAll === true && !this.#hasBegun;
   }
 
-  #introduction(): Introduction {
-    return introductionOf(this.#options.self, this.#record);
+  #introduction(namesProtocol: boolean): Introduction {
+    const { self, protocol } = this.#options;
+    const introduction = introductionOf(self, this.#record);
+    return namesProtocol ? { ...introduction, protocol } : introduction;
+  }
+
+  #otherProtocolOf({ protocol }: Introduction): string | null {
+    return protocol === undefined || protocol === this.#options.protocol ? null : protocol;
+  }
+
+  /** Only a majority ends a new directory, since the member that has started first may be the wrong one. */
+  #onOtherProtocol(theirs: string): void {
+    const by = this.#options.others.filter((id) => this.#protocols.get(id) === theirs);
+    if (this.isAdmitted || by.length < majorityOf(this.#firstVoters.length)) return;
+    this.#options.onRefused(otherProtocolError(this.#options, theirs, by));
   }
 
   /** What others have told only keeps out new directories, and only once there is a history in which promises could be lost. */

@@ -1,6 +1,9 @@
 import { replacing } from "../replacing.ts";
+import { IdentityError } from "../server/identity.ts";
 import type { MemberId } from "../store/types.ts";
 import type { Mismatch } from "./introduction.ts";
+import { isRestored } from "./record.ts";
+import type { AdmissionRecord } from "./record.ts";
 
 /** A member can't take part in its cluster with its data directory. */
 export class AdmissionError extends Error {
@@ -29,6 +32,28 @@ function mend(mismatch: Mismatch, by: string, replace: string): string {
         "members from the same snapshot, which this one can save while it runs alone. Writes that only the others have are lost then"
       );
   }
+}
+
+/** The refusal of a new directory by the majority `by`, which runs the protocol `theirs`. */
+export function otherProtocolError(
+  {
+    dataDir,
+    protocol,
+    record,
+  }: { readonly dataDir: string; readonly protocol: string; readonly record: AdmissionRecord },
+  theirs: string,
+  by: readonly MemberId[],
+): IdentityError {
+  return new IdentityError(
+    `This member runs --protocol ${protocol}, but a majority runs ${theirs}: ${by.join(", ")}. ` +
+      `${changingProtocol(dataDir, record, theirs)} Otherwise stop all members, and begin again with new directories.`,
+  );
+}
+
+/** How a member whose directory has not taken part gets another protocol. */
+export function changingProtocol(dataDir: string, record: AdmissionRecord, protocol: string): string {
+  const steps = isRestored(record) ? "restore and start" : "start";
+  return `If the cluster is to run ${protocol}, delete ${dataDir}, which has not taken part yet, and ${steps} this member with --protocol ${protocol}.`;
 }
 
 /** The reason for the log when a connection is closed. `who` is the member with an unexpected directory. */

@@ -5,9 +5,14 @@ import * as z from "zod";
 import type { MemberId } from "../store/types.ts";
 import type { AdmissionRecord } from "./record.ts";
 
+/** A member with this feature reads an introduction that names the protocol. */
+export const NAMED_PROTOCOL = "namedProtocol";
+
 /** A member's description of its data directory. */
 export type Introduction = Pick<AdmissionRecord, "directory" | "standing" | "source" | "mark"> & {
   readonly member: MemberId;
+  /** Only in a question to a member with the feature `NAMED_PROTOCOL`, and in its answer. */
+  readonly protocol?: string;
 };
 
 /**
@@ -36,6 +41,7 @@ const introduction: z.ZodType<Introduction> = z.strictObject({
   standing: z.enum(["founding", "joining", "admitted"]),
   source: z.string().nullable(),
   mark: z.string().nullable(),
+  protocol: z.string().exactOptional(),
 });
 const question = z.strictObject({ type: z.literal("introduce"), introduction });
 const reception: z.ZodType<Reception> = z.strictObject({

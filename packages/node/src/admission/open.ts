@@ -119,6 +119,7 @@ export function openAdmission(given: {
   return new Admission({
     self: identity.memberId,
     dataDir,
+    protocol: identity.protocol,
     record,
     write: (changed) => {
       writeRecord(given.place(), changed);

@@ -8,7 +8,7 @@ import { IdentityError } from "../server/identity.ts";
 import type { PeerLog } from "../peers/index.ts";
 import type { Identity } from "../server/identity.ts";
 import type { Member, MemberId } from "../store/types.ts";
-import { AdmissionError } from "./error.ts";
+import { AdmissionError, changingProtocol } from "./error.ts";
 import { isRestored, newRecord, readRecord, writeRecord } from "./record.ts";
 import type { AdmissionRecord } from "./record.ts";
 import { introductionOf, questionOf, readReception } from "./introduction.ts";
@@ -38,12 +38,18 @@ export function recordOf(dataDir: string, { bootstrap }: Identity, isKnown: bool
 }
 
 /** @throws IdentityError if the directory belongs to another protocol */
-export function demandProtocol({ protocol }: Identity, options: Pick<NodeOptions, "dataDir" | "protocol">): void {
+export function demandProtocol(
+  { protocol, bootstrap }: Identity,
+  options: Pick<NodeOptions, "dataDir" | "protocol">,
+): void {
   if (protocol === options.protocol) return;
-  throw new IdentityError(
-    `${options.dataDir} was made by --protocol ${protocol}, not ${options.protocol}. Give --protocol ${protocol}, or another ` +
-      "--data-dir for a new cluster.",
-  );
+  // A member that has joined has compared its protocol with the cluster's.
+  const record = bootstrap.length === 0 ? null : readRecord(options.dataDir);
+  const advice =
+    record === null || record.standing === "admitted"
+      ? `Give --protocol ${protocol}, or another --data-dir for a new cluster.`
+      : `${changingProtocol(options.dataDir, record, options.protocol)} Otherwise keep it, and give --protocol ${protocol}.`;
+  throw new IdentityError(`${options.dataDir} was made by --protocol ${protocol}, not ${options.protocol}. ${advice}`);
 }
 
 /**

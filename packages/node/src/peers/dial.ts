@@ -76,7 +76,7 @@ export function dial(options: DialOptions): Dialled {
     const { introduction } = options;
     features = announced;
     if (introduction === null || hello.type === "stranger") open(announced);
-    else socket.write(frameOf("ask", { number: INTRODUCTION, body: introduction.question() }));
+    else socket.write(frameOf("ask", { number: INTRODUCTION, body: introduction.question(announced) }));
   };
 
   const onFrame = (frame: Frame): void => {

@@ -106,7 +106,8 @@ export type PeersOptions = {
  * can't be used, or null.
  */
 export type PeerIntroduction = {
-  question(): Plain;
+  /** @param features those that the other side has announced */
+  question(features: readonly string[]): Plain;
   onAnswer(of: NodeId, answer: Plain): string | null;
   /** Called if the other side has refused the question, or does not know it. */
   onFailure(reason: string): string | null;

@@ -82,6 +82,13 @@ describe("a new cluster", () => {
     expect(await newIdentity(optionsOf(), ask)).toEqual(founded);
   });
 
+  test("refuses a member with another protocol, but only once it has begun", async () => {
+    const start = (...served: readonly string[]) =>
+      newIdentity(optionsOf({ protocol: "zab" }), () => Promise.resolve(answerOf(served)));
+    await expect(start("m2")).rejects.toThrow("give --protocol raft");
+    expect(await start()).toMatchObject({ protocol: "zab" });
+  });
+
   test("is not begun again by a member that has lost acknowledged data", async () => {
     const ask = (urls: readonly string[]): Promise<Plain> =>
       urls[0]?.endsWith("3") === true ? Promise.resolve(answerOf(["m1", "m3"])) : nobody();

@@ -54,7 +54,7 @@ function demandNoEtcd(dataDir: string): void {
  * Checks that the other members don't know this one. Otherwise its promises and acknowledged data were in a directory that is
  * lost. Ignores members that can't be reached, since at the beginning of a cluster none can.
  *
- * @throws BootstrapError if it has served this cluster before
+ * @throws BootstrapError if it has served this cluster before, or the cluster has begun with another protocol
  */
 async function demandUnknown(
   { clusterId, memberId, protocol }: Identity,
@@ -70,7 +70,7 @@ async function demandUnknown(
   );
   for (const answer of answered) {
     if (answer.status === "rejected") continue;
-    const { clusterId: told, members, by } = answer.value;
+    const { clusterId: told, protocol: theirs, members, by } = answer.value;
     const isSameCluster = told === clusterId;
     // The id of a member that joined later does not follow from its flags, and its flags name other founders. The others
     // recognise this cluster by the token, since the founders' ids depend on it.
@@ -84,7 +84,7 @@ async function demandUnknown(
       throw new ServedBeforeError(
         `The member ${name} (${known.id}) has served this cluster before, says ${by}, but ${dataDir} is empty. A member that ` +
           `has lost its acknowledged data can lose the cluster's data. Put the lost directory back, but no older copy of it; ` +
-          `or ${replacing("the member", hasFixedMembers(protocol))}. ` +
+          `or ${replacing("the member", hasFixedMembers(theirs))}. ` +
           `To begin a new cluster instead, stop ${by} and delete its data as well.`,
       );
     }
@@ -92,6 +92,10 @@ async function demandUnknown(
       throw new BootstrapError(
         `The member ${name} (${known.id}) was added to a cluster that is running: start it with --initial-cluster-state existing.`,
       );
+    }
+    // Before the cluster has begun, the other member may be the wrong one. The admission decides then.
+    if (theirs !== protocol && members.some(({ clientUrls }) => clientUrls.length > 0)) {
+      throw new BootstrapError(`The cluster runs ${theirs}, says ${by}, not ${protocol}: give --protocol ${theirs}.`);
     }
   }
 }

@@ -1,6 +1,7 @@
 /** Members that consist of their admission alone, and meet when a test says so. */
 
 import { Admission } from "../admission.ts";
+import { NAMED_PROTOCOL } from "../introduction.ts";
 import { newRecord } from "../record.ts";
 import type { AdmissionRecord, Standing } from "../record.ts";
 import type { Listing } from "../rules.ts";
@@ -30,6 +31,8 @@ export class Place {
   added: readonly string[] = [];
   /** Counts from the next `restart` on. */
   waitsForAll = false;
+  /** Counts from the next `restart` on. */
+  protocol = "raft";
   admission: Admission;
   readonly #others: readonly string[];
 
@@ -44,6 +47,7 @@ export class Place {
     return (this.admission = new Admission({
       self: this.id,
       dataDir: `${this.id}.quorate`,
+      protocol: this.protocol,
       record: this.record,
       write: (record) => {
         this.record = record;
@@ -68,7 +72,7 @@ export class Place {
 
   /** Connects to another member. Returns the reason why they can't communicate, or null. */
   meet(other: Place, listing: Listing = listingOf("new", this.#others)): string | null {
-    const answer = other.admission.answer(this.id, this.admission.question());
+    const answer = other.admission.answer(this.id, this.admission.question([NAMED_PROTOCOL]));
     if (answer === null) throw new Error("An introduction was not answered.");
     const reason = this.admission.onAnswer(other.id, answer);
     if (reason === null) this.admission.onListed(other.id, listing);
