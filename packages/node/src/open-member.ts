@@ -130,6 +130,7 @@ export function openMember<S extends Signature>(
     strictReconfiguration: options.strictReconfiguration,
     autoCompaction: options.autoCompaction,
     diskSize: () => storage.size(),
+    isAdmitted: () => admission.isAdmitted,
     isUnmarked: () => admission.isUnmarked,
     onFounded: (origin, isFirst) => {
       admission.onFounded(origin, isFirst);

@@ -93,6 +93,7 @@ export const MEMBER_FAULTS: Readonly<Record<MemberFault, Status>> = {
   noTransfer: own(CODE.failedPrecondition, "the protocol of this cluster can't hand leadership over"),
   electsItself: own(CODE.failedPrecondition, "the protocol of this cluster replaces a lost leader by itself"),
   leaderAsked: own(CODE.failedPrecondition, "this member leads: ask another one to replace it"),
+  notAdmitted: own(CODE.unavailable, "this member does not take part yet: its log says which members it waits for"),
   noMajority: own(CODE.unavailable, "this member can't reach a majority of the members, which has to agree"),
 };
 

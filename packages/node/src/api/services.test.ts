@@ -213,6 +213,7 @@ describe.each([
       noTransfer: "FAILED_PRECONDITION quorate: the protocol of this cluster can't hand leadership over",
       electsItself: "FAILED_PRECONDITION quorate: the protocol of this cluster replaces a lost leader by itself",
       leaderAsked: "FAILED_PRECONDITION quorate: this member leads: ask another one to replace it",
+      notAdmitted: "UNAVAILABLE quorate: this member does not take part yet: its log says which members it waits for",
       noMajority: "UNAVAILABLE quorate: this member can't reach a majority of the members, which has to agree",
     };
     for (const [fault, { code, message }] of Object.entries(MEMBER_FAULTS)) {

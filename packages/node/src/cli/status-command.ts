@@ -39,19 +39,42 @@ async function findCluster(
   connection: Connection,
 ): Promise<{ readonly clusterId: string; readonly found: readonly Found[] }> {
   const { header, members } = await withAnyMember(connection, listMembers);
-  return { clusterId: header.cluster_id, found: await Promise.all(members.map((member) => ask(member, connection))) };
+  const clusterId = header.cluster_id;
+  if (members.some(({ clientURLs }) => clientURLs.length > 0))
+    return { clusterId, found: await Promise.all(members.map((member) => ask(member, connection))) };
+  // Members announce their URLs through the log, so a restored cluster has none before its first leader.
+  const answers = (await askEndpoints(connection)).filter(({ status }) => status.header.cluster_id === clusterId);
+  const found = members.map((member): Found => {
+    const answer = answers.find(({ status }) => status.header.member_id === member.ID);
+    return answer === undefined
+      ? { endpoint: "", member, status: null, problem: "it has not started yet, or is not among --endpoints" }
+      : { ...answer, member, problem: null };
+  });
+  return { clusterId, found };
+}
+
+type Answer = { readonly endpoint: string; readonly status: StatusRow };
+
+/** The status of each given endpoint that answers. */
+export async function askEndpoints(connection: Connection): Promise<readonly Answer[]> {
+  const answers = await Promise.all(connection.endpoints.map((endpoint) => askAt(endpoint, connection)));
+  return answers.flatMap(({ endpoint, status }) => (status === null ? [] : [{ endpoint, status }]));
 }
 
 async function ask(member: MemberRow, connection: Connection): Promise<Found> {
   const [endpoint] = member.clientURLs;
   if (endpoint === undefined) return { endpoint: "", member, status: null, problem: "it has not started yet" };
+  return { ...(await askAt(endpoint, connection)), member };
+}
+
+async function askAt(endpoint: string, connection: Connection): Promise<Omit<Found, "member">> {
   try {
     const status = await withMember(endpoint, connection, (client) => client.call(memberStatus()));
-    return { endpoint, member, status, problem: null };
+    return { endpoint, status, problem: null };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     const problem = error instanceof UnreachableError ? "it can't be reached" : error.message;
-    return { endpoint, member, status: null, problem };
+    return { endpoint, status: null, problem };
   }
 }
 

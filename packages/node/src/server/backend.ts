@@ -25,6 +25,7 @@ import type { StoreState } from "../store/state.ts";
  * - noTransfer: the protocol can't transfer leadership to any member
  * - electsItself: the protocol replaces a lost leader without an operator
  * - leaderAsked: this member leads, so it can't replace the leader
+ * - notAdmitted: this member does not take part yet
  * - noMajority: this member can't reach a majority, which has to agree on the next leader
  */
 export type MemberFault =
@@ -47,6 +48,7 @@ export type MemberFault =
   | "noTransfer"
   | "electsItself"
   | "leaderAsked"
+  | "notAdmitted"
   | "noMajority";
 
 /** Thrown by a backend; the API turns it into a status. */

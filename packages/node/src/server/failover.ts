@@ -10,6 +10,7 @@ export type FailoverOptions = {
   readonly replication: Pick<Replication, "failover" | "followers" | "view">;
   readonly onLeaderChange: Backend["onLeaderChange"];
   readonly peers: readonly Pick<PeerStatus, "isConnected">[];
+  readonly isAdmitted: boolean;
   readonly clock: Clock;
   readonly timeoutMs: number;
 };
@@ -27,6 +28,8 @@ export async function failover(options: FailoverOptions): Promise<void> {
   if (replication.followers() !== null) throw new MemberError("leaderAsked");
   const reachable = peers.filter(({ isConnected }) => isConnected).length + 1;
   if (reachable <= voters.length / 2) throw new MemberError("noMajority");
+  // Its connections carry no messages of the protocol yet.
+  if (!options.isAdmitted) throw new MemberError("notAdmitted");
   if (!replication.failover()) throw new MemberError("electsItself");
   await new Promise<void>((resolve, reject) => {
     const end = (finish: () => void): void => {

@@ -77,6 +77,8 @@ export type MemberOptions = {
   readonly diskSize: () => number;
   /** Whether the members still have to be written into the log, although the cluster began with a list of them. */
   readonly isUnmarked: () => boolean;
+  /** Whether the data directory takes part in the cluster. */
+  readonly isAdmitted: () => boolean;
   /** See `ReplicationListener`. */
   readonly onFounded: (origin: string, isFirst: boolean) => void;
   readonly clock: Clock;

@@ -114,6 +114,7 @@ function follower(
     strictReconfiguration: true,
     autoCompaction: null,
     diskSize: () => 0,
+    isAdmitted: () => true,
     isUnmarked: () => false,
     onFounded: () => undefined,
     clock: change.clock ?? new FakeClock(),

@@ -251,7 +251,8 @@ export class Member implements Backend {
   failover(): Promise<void> {
     const { peers, clock, requestTimeoutMs: timeoutMs } = this.#options;
     const onLeaderChange: Backend["onLeaderChange"] = (listener) => this.onLeaderChange(listener);
-    return failover({ replication: this.#replication, onLeaderChange, peers: peers.status(), clock, timeoutMs });
+    const own = { replication: this.#replication, isAdmitted: this.#options.isAdmitted() };
+    return failover({ ...own, onLeaderChange, peers: peers.status(), clock, timeoutMs });
   }
 
   status(): MemberStatus {
