@@ -88,7 +88,7 @@ export const MEMBER_FAULTS: Readonly<Record<MemberFault, Status>> = {
   ),
   noLearners: own(
     CODE.failedPrecondition,
-    "the protocol of this cluster has no learners: add the member without --learner, and it votes once it has the data",
+    "the protocol of this cluster has no learners: add the member without --learner, and start it soon, since it counts for the majority at once",
   ),
   noTransfer: own(CODE.failedPrecondition, "the protocol of this cluster can't hand leadership over"),
   electsItself: own(CODE.failedPrecondition, "the protocol of this cluster replaces a lost leader by itself"),

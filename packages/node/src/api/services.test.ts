@@ -209,7 +209,7 @@ describe.each([
       fixedMembers:
         "FAILED_PRECONDITION quorate: the protocol of this cluster does not change its members: save a snapshot, and restore it as a new cluster with other members (quorate snapshot restore --help)",
       noLearners:
-        "FAILED_PRECONDITION quorate: the protocol of this cluster has no learners: add the member without --learner, and it votes once it has the data",
+        "FAILED_PRECONDITION quorate: the protocol of this cluster has no learners: add the member without --learner, and start it soon, since it counts for the majority at once",
       noTransfer: "FAILED_PRECONDITION quorate: the protocol of this cluster can't hand leadership over",
       electsItself: "FAILED_PRECONDITION quorate: the protocol of this cluster replaces a lost leader by itself",
       leaderAsked: "FAILED_PRECONDITION quorate: this member leads: ask another one to replace it",

@@ -69,3 +69,10 @@ test("members without URLs are found at the endpoints of their own cluster", asy
 test("a leader without a known address is not replaced while a member follows it", async () => {
   await expect(failoverCommand(to(await stubOf("2", "1")), false)).rejects.toThrow("still follows 0000000000000001");
 });
+
+test("the advice for a leader that answers names the protocol for which it holds", async () => {
+  await expect(failoverCommand(to(await stubOf("1", "1")), false)).rejects.toMatchObject({
+    exitCode: EXIT.refused,
+    message: expect.stringMatching(/by themselves\. With fixed-leader, .*move-leader.*--force/),
+  });
+});

@@ -19,8 +19,9 @@ export async function failoverCommand(connection: Connection, isForced: boolean)
     const to = asked === undefined ? "another member" : asked.member.name;
     throw new UserError(
       EXIT.refused,
-      `${labelOf(leader)} leads, and answers. To hand its role over without a loss: \`${nextCommand(`move-leader ${to}`, connection)}\`. ` +
-        "To replace it all the same, add --force.",
+      `${labelOf(leader)} leads, and answers. This command is only for --protocol fixed-leader: the other protocols replace ` +
+        "a lost leader by themselves. With fixed-leader, hand its role over without a loss: " +
+        `\`${nextCommand(`move-leader ${to}`, connection)}\`; or add --force to replace it all the same.`,
     );
   }
   const reachable = found.filter(({ status }) => status !== null).length;
