@@ -109,7 +109,11 @@ function onCommittedChunk(config: Config, state: VrState, behind: Behind, messag
   if (index <= state.volatile.commitNumber || group.epoch < known.epoch) return unchanged(state);
   // The own log may have later operations that were acknowledged, so it is kept.
   if (holds(state.durable, index, indexView)) {
-    return andThen(commitTo(state, index), (next) => goOn(config, next, behind.from, view));
+    return andThen(
+      leaveView(config, state),
+      (next) => commitTo(next, index),
+      (next) => goOn(config, next, behind.from, view),
+    );
   }
   const earlier = behind.incoming?.index === index ? behind.incoming : NO_CHUNKS;
   if (chunk !== chunkCount(earlier)) return unchanged(state);

@@ -1,0 +1,60 @@
+/** State transfer between epochs, while a primary of the earlier epoch still works. */
+
+import { expect, test } from "vitest";
+import { Cluster } from "../conformance/cluster.ts";
+import { a, b, broadcast, request, timeout } from "../conformance/viewstamped-replication-scenario.ts";
+import { nodeId } from "../protocol.ts";
+import type { NodeId } from "../protocol.ts";
+import { viewstampedReplication, vrConfig } from "./index.ts";
+import type { Message, ViewstampedReplication } from "./index.ts";
+
+const [c, d, e] = [nodeId("c"), nodeId("d"), nodeId("e")];
+
+/** Delivers the messages between `nodes` in order, until one of the type `until` is next. */
+function exchange(cluster: Cluster<ViewstampedReplication>, nodes: readonly NodeId[], until?: Message["type"]): void {
+  for (;;) {
+    const next = cluster.inFlight.find(({ from, to }) => nodes.includes(from) && nodes.includes(to));
+    if (next === undefined || next.message.type === until) return;
+    cluster.remove(next);
+    cluster.deliver(next);
+  }
+}
+
+test("a replaced primary does not overwrite operations that a snapshot of a later epoch has shown to be committed", () => {
+  const nodes = [a, b, c, d, e];
+  const members = nodes.map((self) => ({ id: self, config: vrConfig({ self, nodes }) }));
+  const cluster = new Cluster<ViewstampedReplication>(viewstampedReplication, members, "synchronous");
+  const loseFrom = (node: NodeId): void => {
+    for (const envelope of cluster.inFlight) if (envelope.from === node) cluster.remove(envelope);
+  };
+  // In view 1, only a and c get x.
+  cluster.input(a, timeout("silence"));
+  cluster.settle();
+  cluster.input(a, broadcast("x"));
+  exchange(cluster, [a, c]);
+  loseFrom(a);
+  // b begins view 2 without x, and orders w. a asks for that log, and the answer is slow.
+  cluster.input(b, timeout("silence"));
+  exchange(cluster, [b, d, e], "startView");
+  loseFrom(b);
+  cluster.input(b, broadcast("w"));
+  exchange(cluster, [a, b], "newState");
+  // c commits x in view 3, compacts it, and ends the epoch.
+  cluster.input(d, timeout("silence"));
+  exchange(cluster, [c, d, e]);
+  cluster.input(c, request({ type: "compact", index: 1, chunks: ["s"] }));
+  cluster.input(c, request({ type: "reconfigure", nodes: [a, c, d] }));
+  exchange(cluster, [c, d, e]);
+  loseFrom(c);
+  // The snapshot makes a deliver its own x. Then the answer of b arrives, and a restarts.
+  cluster.input(c, timeout("heartbeat"));
+  exchange(cluster, [a, c], "newState");
+  exchange(cluster, [a, b]);
+  cluster.settle();
+  cluster.crash(a);
+  cluster.start(a);
+  const delivered = cluster.outputs.flatMap(({ node, output }) => {
+    return node === a && output.type === "deliver" ? [output.command] : [];
+  });
+  expect(delivered).toEqual(["x", "x"]);
+});
