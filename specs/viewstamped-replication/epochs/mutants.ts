@@ -1,5 +1,6 @@
 import { mutants } from "@quorate/checker";
 
+const behind = "../../../packages/core/src/viewstamped-replication/behind.ts";
 const reconfiguration = "../../../packages/core/src/viewstamped-replication/reconfiguration.ts";
 const requests = "../../../packages/core/src/viewstamped-replication/requests.ts";
 
@@ -33,5 +34,25 @@ export default mutants([
     replace: `changeRole(own, next, outside(nodes, []))`,
     parameters: { next: "n3", order: "fifo" },
     property: "nextEpochLed",
+  },
+  {
+    id: "chunk-again",
+    about: "A node of an earlier epoch takes a repeated chunk for the next one.",
+    source: "packages/core/src/viewstamped-replication/README.md",
+    file: behind,
+    find: `if (chunk !== chunkCount(earlier))`,
+    replace: `if (chunk > chunkCount(earlier))`,
+    parameters: { first: 1, next: "n3", compacted: 1, heartbeats: 1, reports: 1, order: "fifo", joins: true },
+    property: "snapshotsAreWhole",
+  },
+  {
+    id: "epoch-ends-recovery",
+    about: "A node that has lost its disk becomes a backup when it enters an epoch, and never recovers.",
+    source: "Liskov and Cowling 2012, section 4.3",
+    file: reconfiguration,
+    find: `if (durable.isRecovering) return andThen(`,
+    replace: `if (false) return andThen(`,
+    parameters: { commands: 0, disks: "lost", order: "fifo", joins: true },
+    property: "joined",
   },
 ]);

@@ -4,13 +4,14 @@ import { nodeId } from "@quorate/core";
 import type { NodeId, Plain } from "@quorate/core";
 import { groupOf, isSettled, viewstampedReplication, vrConfig } from "@quorate/core/viewstamped-replication";
 import type { Entry, ViewstampedReplication } from "@quorate/core/viewstamped-replication";
+import { clientsOf, lossReports } from "../../shared/clients.ts";
 import { commitmentsObserver, leadersObserver } from "../../shared/log-histories.ts";
 import type { Commitments, Leaders } from "../../shared/log-histories.ts";
 import { committedIsDurable, logAlways, logNodeSteps } from "../../shared/log-properties.ts";
 import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
 import type { TotalOrderHistory } from "../../shared/total-order.ts";
 import { names, nodesInView1 } from "../shared/nodes.ts";
-import { leadsOnDisk, normalLogsAgree, timersRun } from "../shared/properties.ts";
+import { leadsOnDisk, normalLogsAgree, SNAPSHOT, snapshotsAreWhole, timersRun } from "../shared/properties.ts";
 import { view } from "../shared/view.ts";
 
 interface Histories {
@@ -23,6 +24,7 @@ interface Histories {
 type View = ClusterState<ViewstampedReplication, Histories>;
 type Nodes = { readonly nodes: Collection<NodeView<ViewstampedReplication>> };
 
+const FIRST = nodeId("n1");
 const LAST = nodeId("n3");
 
 export default spec({
@@ -36,9 +38,20 @@ export default spec({
       max: 3,
       default: 1,
     }),
+    compacted: integer("operations in a snapshot that the first node makes; 0 without one", {
+      min: 0,
+      max: 3,
+      default: 0,
+    }),
     silences: integer("how often a node misses its primary, at most", { min: 0, max: 3, default: 0 }),
     heartbeats: integer("heartbeat timeouts per run, at most", { min: 0, max: 3, default: 0 }),
     losses: integer("lost messages per run, at most", { min: 0, max: 2, default: 0 }),
+    reports: integer("other nodes about which the last node's transport reports a loss", {
+      min: 0,
+      max: 2,
+      default: 0,
+    }),
+    disks: choice("whether the nodes that join have their first disk, or have lost it", ["kept", "lost"]),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
     order: choice("whether links keep the order of messages", ["none", "fifo"]),
     joins: flag("whether the run has to show that the last node takes part"),
@@ -46,8 +59,9 @@ export default spec({
   build: (given) => {
     const nodes = names(3);
     const old = nodes.slice(0, given.first);
+    const lost = given.disks === "lost" ? { disk: 1 } : {};
     const joining = nodes.slice(given.first).map((self) => {
-      return [self, { protocol: viewstampedReplication, config: vrConfig({ self, nodes: [] }) }] as const;
+      return [self, { protocol: viewstampedReplication, config: vrConfig({ self, nodes: [], ...lost }) }] as const;
     });
     const commands = ["x", "y", "z"].slice(0, given.commands);
     const next = given.next.split(" ").map(nodeId);
@@ -56,12 +70,15 @@ export default spec({
       network: { order: given.order, loss: given.losses, duplication: 0 },
       timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: 0 },
       persistence: given.persistence,
-      clients: {
-        operator: { to: nodes.slice(0, 1), requests: [{ type: "reconfigure", nodes: next }] },
-        ...(commands.length > 0
-          ? { client: { to: nodes, requests: commands.map((command) => ({ type: "broadcast", commands: [command] })) } }
-          : {}),
-      },
+      clients: clientsOf<ViewstampedReplication>({
+        operator: [[FIRST], [{ type: "reconfigure", nodes: next }]],
+        client: [nodes, commands.map((command) => ({ type: "broadcast", commands: [command] }))],
+        compactor: [
+          [FIRST],
+          given.compacted > 0 ? [{ type: "compact", index: given.compacted, chunks: SNAPSHOT }] : [],
+        ],
+        transport: lossReports([LAST], nodes.slice(0, given.reports)),
+      }),
       observers: {
         leaders: leadersObserver(view),
         committed: commitmentsObserver(view),
@@ -72,6 +89,7 @@ export default spec({
         ...totalOrderAlways,
         normalLogsAgree,
         epochsBeginWhole,
+        snapshotsAreWhole,
         /** Each committed operation is on the disks of a majority of a group. */
         committedIsDurable: (s: View) => {
           const groups = groupsOf(s);
@@ -101,6 +119,7 @@ export default spec({
               },
             }
           : {}),
+        ...(given.compacted > 0 ? { restored: (s: View) => s.node(LAST).disk.snapshot !== null } : {}),
         ...(given.joins
           ? {
               /** The last node takes part in a view of the next group. */

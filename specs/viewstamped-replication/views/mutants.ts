@@ -5,6 +5,7 @@ const backup = "../../../packages/core/src/viewstamped-replication/backup.ts";
 const config = "../../../packages/core/src/viewstamped-replication/config.ts";
 const deliver = "../../../packages/core/src/leader-log/deliver.ts";
 const getState = "../../../packages/core/src/viewstamped-replication/get-state.ts";
+const handover = "../../../packages/core/src/viewstamped-replication/handover.ts";
 const index = "../../../packages/core/src/viewstamped-replication/index.ts";
 const parts = "../../../packages/core/src/viewstamped-replication/parts.ts";
 const primary = "../../../packages/core/src/viewstamped-replication/primary.ts";
@@ -209,6 +210,47 @@ export default mutants([
     replace: `batch(config, log, after + 1)`,
     parameters: { nodes: 2, silences: 0, commands: 3, clients: 1, batch: 1, parts: 2 },
     property: "normalLogsAgree",
+  },
+  {
+    id: "lost-as-acknowledged",
+    about: "A primary that gives up the parts under way counts them as acknowledged.",
+    source: "packages/core/src/viewstamped-replication/README.md",
+    file: parts,
+    find: `{ ...progress, parts: { ...parts, ends: [],`,
+    replace: `{ ...progress, match: progress.sent, parts: { ...parts, ends: [],`,
+    parameters: {
+      nodes: 2,
+      silences: 0,
+      commands: 3,
+      clients: 1,
+      losses: 1,
+      reports: 1,
+      batch: 1,
+      parts: 1,
+      order: "fifo",
+      persistence: "asynchronous",
+    },
+    property: "committedIsDurable",
+  },
+  {
+    id: "steps-down-without-timer",
+    about: "A primary that steps down does not start the timer of a backup.",
+    source: "packages/core/src/viewstamped-replication/README.md",
+    file: primary,
+    find: `return changeRole(config, state, UNLED);`,
+    replace: `return unchanged(withRole(state, UNLED));`,
+    parameters: { silences: 0, clients: 1, heartbeats: 2, silentHeartbeats: 2, order: "fifo" },
+    property: "timersRun",
+  },
+  {
+    id: "endless-transfer",
+    about: "A primary still waits for the target of a transfer after the timeout.",
+    source: "Ongaro 2014, section 3.10",
+    file: handover,
+    find: `{ ...primary, transfer: null }`,
+    replace: `primary`,
+    parameters: { silences: 0, clients: 1, transfers: 1, transferTimeouts: 1, order: "fifo" },
+    property: "timersRun",
   },
   ...guardMutants,
 ]);

@@ -1,7 +1,8 @@
 import { choice, cluster, flag, integer, spec } from "@quorate/checker";
-import type { Client, ClusterState, NodeView } from "@quorate/checker";
-import type { NodeId, Plain } from "@quorate/core";
+import type { ClusterState } from "@quorate/checker";
+import type { Plain } from "@quorate/core";
 import type { Entry, ViewstampedReplication } from "@quorate/core/viewstamped-replication";
+import { clientsOf, lossReports } from "../../shared/clients.ts";
 import { commitmentsObserver, leadersObserver } from "../../shared/log-histories.ts";
 import type { Commitments, Leaders } from "../../shared/log-histories.ts";
 import { committedIsDurable, logAlways, logNodeSteps } from "../../shared/log-properties.ts";
@@ -15,6 +16,7 @@ import type { TotalOrderHistory } from "../../shared/total-order.ts";
 import { names, nodesInView1, nodesOf, withoutDisks } from "../shared/nodes.ts";
 import { leadsOnDisk, normalLogsAgree, SNAPSHOT, snapshotsAreWhole, timersRun } from "../shared/properties.ts";
 import { view } from "../shared/view.ts";
+import { hasNewDisk, keptRoleObserver, leads, partsLost, steppedDown } from "./witnesses.ts";
 
 interface Histories {
   readonly [name: string]: Plain;
@@ -44,8 +46,15 @@ export default spec({
     reads: integer("reads at these nodes", { min: 0, max: 2, default: 0 }),
     compactions: integer("snapshots of the first operation that these nodes make", { min: 0, max: 2, default: 0 }),
     transfers: integer("requests to the first node to let the third one take over", { min: 0, max: 1, default: 0 }),
+    transferTimeouts: integer("timeouts of transfers per run, at most", { min: 0, max: 1, default: 0 }),
     heartbeats: integer("heartbeat timeouts per run, at most", { min: 0, max: 4, default: 0 }),
+    silentHeartbeats: integer("heartbeats without an answer after which a backup counts as silent", {
+      min: 2,
+      max: 10,
+      default: 10,
+    }),
     losses: integer("lost messages per run, at most", { min: 0, max: 3, default: 0 }),
+    reports: integer("backups about which the first node's transport reports a loss", { min: 0, max: 2, default: 0 }),
     duplications: integer("messages delivered twice per run, at most", { min: 0, max: 3, default: 0 }),
     crashes: integer("crashes per run, at most, after which nodes restart; with their disks only in new clusters", {
       min: 0,
@@ -70,16 +79,17 @@ export default spec({
     const asked = nodes.slice(0, given.clients);
     const commands = ["x", "y", "z"].slice(0, given.commands);
     const parts = given.parts === 0 ? {} : { partsInflightMax: given.parts };
-    const options = { polls: given.polls, entriesPerMessageMax: given.batch, ...parts };
+    const { polls, silentHeartbeats } = given;
+    const options = { polls, silentHeartbeats, entriesPerMessageMax: given.batch, ...parts };
     const isLost = given.disks === "lost";
     const members = given.begin === "new" ? nodesOf(nodes, options) : nodesInView1(nodes, options);
     return cluster<ViewstampedReplication, Histories>({
       nodes: isLost ? withoutDisks(members) : members,
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
       faults: { crashStop: given.stops, crashRecovery: given.crashes },
-      timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: 0 },
+      timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: given.transferTimeouts },
       persistence: given.persistence,
-      clients: clientsOf({
+      clients: clientsOf<ViewstampedReplication>({
         client: [asked, commands.map((command) => ({ type: "broadcast", commands: [command] }))],
         reader: [asked, Array.from({ length: given.reads }, (_, at) => ({ type: "read", id: at }))],
         compactor: [
@@ -90,6 +100,7 @@ export default spec({
           first === undefined ? [] : [first],
           third === undefined || given.transfers === 0 ? [] : [{ type: "transferLeadership", to: third }],
         ],
+        transport: lossReports(nodes.slice(0, 1), nodes.slice(1, 1 + given.reports)),
       }),
       observers: {
         leaders: leadersObserver(view),
@@ -97,6 +108,7 @@ export default spec({
         totalOrder: totalOrderObserver<ViewstampedReplication>(),
         reads: readObserver<ViewstampedReplication>(given.reads),
         primaries: commands.length > 1 ? primaryObserver(view) : { initial: {}, observe: (history) => history },
+        ...(given.transferTimeouts > 0 ? { keptRole: keptRoleObserver } : {}),
       },
       always: {
         ...logAlways(view),
@@ -128,6 +140,9 @@ export default spec({
             }
           : {}),
         ...(given.transfers > 0 ? { tookOver: (s: View) => s.history.leaders.some(({ node }) => node === third) } : {}),
+        ...(given.transferTimeouts > 0 ? { keptRole: (s: View) => s.history["keptRole"] === true } : {}),
+        ...(given.heartbeats >= silentHeartbeats ? { steppedDown } : {}),
+        ...(given.reports > 0 && given.parts > 0 ? { partsLost } : {}),
         ...(isLost
           ? {
               /** A node that has lost its disk takes part again. */
@@ -149,21 +164,3 @@ export default spec({
     });
   },
 });
-
-type Requests = readonly [to: readonly NodeId[], requests: readonly ViewstampedReplication["request"][]];
-
-/** The clients that have requests. */
-function clientsOf(all: { readonly [name: string]: Requests }): {
-  readonly [name: string]: Client<ViewstampedReplication>;
-} {
-  const active = Object.entries(all).filter(([, [, requests]]) => requests.length > 0);
-  return Object.fromEntries(active.map(([name, [to, requests]]) => [name, { to, requests }]));
-}
-
-function leads({ state }: NodeView<ViewstampedReplication>): boolean {
-  return state !== null && view.isLeader(state);
-}
-
-function hasNewDisk(id: NodeId, disks: readonly number[]): boolean {
-  return (disks[Number(id.slice(1)) - 1] ?? 0) > 0;
-}
