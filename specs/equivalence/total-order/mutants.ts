@@ -1,6 +1,8 @@
 import { mutants } from "@quorate/checker";
 import { guardMutants } from "./guards.ts";
 
+const catchUp = "../../../packages/core/src/equivalence/catch-up.ts";
+const coordinator = "../../../packages/core/src/equivalence/coordinator.ts";
 const requests = "../../../packages/core/src/equivalence/requests.ts";
 const round = "../../../packages/core/src/equivalence/round.ts";
 const rounds = "../../../packages/core/src/equivalence/rounds.ts";
@@ -131,6 +133,46 @@ export default mutants([
     replace: `type: "decisions", round: starts[0]?.round ?? round, next`,
     parameters: { commands: 3, others: 0, batch: 1, underWay: 2 },
     property: "agreement",
+  },
+  {
+    id: "not-restored",
+    about: "A restarted node delivers its log without the snapshot before it.",
+    source: "packages/core/src/equivalence/README.md",
+    file: rounds,
+    find: `...restored, ...outputs`,
+    replace: `...outputs`,
+    parameters: { nodes: 1, commands: 2, others: 0, compactions: 1, crashes: 1 },
+    property: "totalOrder",
+  },
+  {
+    id: "numbered-after-old-log",
+    about: "The messages that come with a snapshot are numbered from the end of the log that it replaces.",
+    source: "Hadzilacos and Toueg 1994, agreement",
+    file: catchUp,
+    find: `durable.lives, index, entries)`,
+    replace: `durable.lives, lastIndex(durable.log), entries)`,
+    parameters: { commands: 3, others: 0, compactions: 1, compacted: 2, heartbeats: 1, order: "fifo" },
+    property: "agreement",
+  },
+  {
+    id: "beyond-the-limit",
+    about: "A node takes the messages after the limit of bytes in place of those before it.",
+    source: "packages/core/src/equivalence/README.md",
+    file: undelivered,
+    find: `first.slice(0, Math.max(1, end))`,
+    replace: `first.slice(end)`,
+    parameters: { nodes: 2, others: 2, reports: 1, bytes: 32, order: "fifo", claim: "progress" },
+    property: "integrity",
+  },
+  {
+    id: "never-current",
+    about: "A node does not count itself in the majority that it must hear to take over.",
+    source: "packages/core/src/equivalence/README.md",
+    file: coordinator,
+    find: `level.length + 1 >`,
+    replace: `level.length >`,
+    parameters: { nodes: 2, commands: 0, heartbeats: 3, takeover: "if-current", order: "fifo" },
+    property: "replaced",
   },
   ...guardMutants,
 ]);

@@ -1,5 +1,5 @@
 import { choice, cluster, integer, isEqual, spec } from "@quorate/checker";
-import type { Budget, Client, Cluster, ClusterState, NodeView } from "@quorate/checker";
+import type { Budget, Cluster, ClusterState, NodeView } from "@quorate/checker";
 import { nodeId, paxos, paxosConfig } from "@quorate/core";
 import type { ConsensusProtocol, NodeId, Plain, Signature, TotalOrderRequest } from "@quorate/core";
 import {
@@ -8,8 +8,9 @@ import {
   roundsConfig,
   totalOrderWithLossReports,
 } from "@quorate/core/equivalence";
-import type { ReportLoss, Rounds } from "@quorate/core/equivalence";
+import type { ReportLoss, Rounds, RoundsOptions } from "@quorate/core/equivalence";
 import { fixedLeader, fixedLeaderConfig } from "@quorate/core/fixed-leader";
+import { clientsOf, lossReports } from "../../shared/clients.ts";
 import { refinesTotalOrder } from "../../shared/refines-total-order.ts";
 import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
 import type { TotalOrderHistory } from "../../shared/total-order.ts";
@@ -32,6 +33,7 @@ type Given = {
   readonly others: number;
   readonly reads: number;
   readonly compactions: number;
+  readonly compacted: number;
   readonly heartbeats: number;
   readonly retries: number;
   readonly crashes: number;
@@ -41,7 +43,9 @@ type Given = {
   readonly persistence: "synchronous" | "asynchronous" | "group-commit";
   readonly order: "none" | "fifo";
   readonly batch: number;
+  readonly bytes: number;
   readonly silent: "awaited" | "gone";
+  readonly takeover: "always" | "if-current";
   readonly resends: "first" | "all";
   readonly underWay: number;
   readonly claim: "safety" | "progress";
@@ -56,7 +60,8 @@ export default spec({
     commands: integer("commands that a client broadcasts at the first node", { min: 0, max: 3, default: 1 }),
     others: integer("commands that another client broadcasts at the second node", { min: 0, max: 2, default: 1 }),
     reads: integer("reads at the second node", { min: 0, max: 1, default: 0 }),
-    compactions: integer("snapshots that the first node makes of its first message", { min: 0, max: 1, default: 0 }),
+    compactions: integer("snapshots that the first node makes of its first messages", { min: 0, max: 1, default: 0 }),
+    compacted: integer("messages in such a snapshot", { min: 1, max: 3, default: 1 }),
     heartbeats: integer("heartbeats per run, at most; after one, the second node proposes too", {
       min: 0,
       max: 4,
@@ -75,7 +80,16 @@ export default spec({
     order: choice("whether links keep the order of messages", ["none", "fifo"]),
     claim: choice("whether every command is also claimed to be delivered in the end", ["safety", "progress"]),
     batch: integer("messages of each node in a proposal, at most", { min: 1, max: 4, default: 4 }),
+    bytes: integer("their size together, at most, where a command has 32; 0 without a limit", {
+      min: 0,
+      max: 128,
+      default: 0,
+    }),
     silent: choice("what a node is to another that has missed its heartbeat", ["awaited", "gone"]),
+    takeover: choice(
+      "when a node claims the role of a silent coordinator: always, or after two heartbeats if it hears a majority that is not ahead",
+      ["always", "if-current"],
+    ),
     resends: choice("which of its undelivered messages a node repeats with a heartbeat", ["first", "all"]),
     underWay: integer(
       "answers under way to a node that was away, at most; with more than one, a snapshot has four chunks",
@@ -127,29 +141,24 @@ function ordering<C extends Signature>(
   return cluster<Reporting<C>, Histories>({
     nodes: Object.fromEntries(
       nodes.map((self) => {
-        const gone = given.silent === "gone" ? { goneAfterHeartbeats: 1, resendAfterHeartbeats: 2 } : {};
-        const limits = {
-          silentHeartbeats: 1,
-          messagesPerRoundMax: given.batch,
-          resendsAll: given.resends === "all",
-          ...gone,
-          ...(underWay > 1 ? { underWay: { inflightMax: underWay, chunksInflightMax: underWay } } : {}),
-        };
-        return [self, { protocol, config: roundsConfig({ self, nodes, consensus: configOf(self), ...limits }) }];
+        return [
+          self,
+          { protocol, config: roundsConfig({ self, nodes, consensus: configOf(self), ...optionsOf(given) }) },
+        ];
       }),
     ),
     network: { order: given.order, loss: given.losses, duplication: given.duplications },
     faults: { crashRecovery: given.crashes },
     timeouts,
     persistence: given.persistence,
-    clients: {
-      ...client("client", first, commands.slice(0, given.commands).map(broadcast)),
-      ...client("other", second, commands.slice(given.commands).map(broadcast)),
-      ...client("reader", second, given.reads > 0 ? [{ type: "read", id: "r" }] : []),
-      ...client("compactor", first, given.compactions > 0 ? [{ type: "compact", index: 1, chunks }] : []),
-      ...client("transport", first, given.reports > 0 ? [{ type: "reportLoss", node: second }] : []),
-      ...client("otherTransport", second, given.reports > 0 ? [{ type: "reportLoss", node: first }] : []),
-    },
+    clients: clientsOf<Reporting<C>>({
+      client: [[first], commands.slice(0, given.commands).map(broadcast)],
+      other: [[second], commands.slice(given.commands).map(broadcast)],
+      reader: [[second], given.reads > 0 ? [{ type: "read", id: "r" }] : []],
+      compactor: [[first], given.compactions > 0 ? [{ type: "compact", index: given.compacted, chunks }] : []],
+      transport: lossReports([first], given.reports > 0 ? [second] : []),
+      otherTransport: lossReports([second], given.reports > 0 ? [first] : []),
+    }),
     observers: { totalOrder: totalOrderObserver<Reporting<C>>(), reads: readObserver<Reporting<C>>() },
     always: {
       ...totalOrderAlways,
@@ -175,6 +184,9 @@ function ordering<C extends Signature>(
       ...(given.compactions > 0
         ? { restored: (s: View) => s.nodes.some((node) => node.id !== first && hasSnapshot(node)) }
         : {}),
+      ...(given.compactions > 0 && given.crashes > 0
+        ? { restartedFromSnapshot: (s: View) => (s.history.totalOrder.nodes[first]?.restored ?? 0) > 0 }
+        : {}),
       ...(underWay > 1 ? { severalUnderWay: (s: View) => s.nodes.some(hasSeveralUnderWay) } : {}),
       /** Two nodes have proposed in one round. The arbiter's own proposal is decided at once. */
       ...(given.heartbeats > 0 && nodes.length > (given.consensus === "arbiter" ? 2 : 1)
@@ -196,17 +208,21 @@ function ordering<C extends Signature>(
   });
 }
 
-function broadcast(command: string): TotalOrderRequest {
-  return { type: "broadcast", commands: [command] };
+function optionsOf(given: Given): Omit<RoundsOptions<unknown>, "self" | "nodes" | "consensus"> {
+  const { underWay } = given;
+  return {
+    silentHeartbeats: 1,
+    messagesPerRoundMax: given.batch,
+    bytesPerRoundMax: given.bytes > 0 ? given.bytes : null,
+    resendsAll: given.resends === "all",
+    ...(given.silent === "gone" ? { goneAfterHeartbeats: 1, resendAfterHeartbeats: 2 } : {}),
+    ...(given.takeover === "if-current" ? { claimsIfCurrent: true, silentHeartbeats: 2, goneAfterHeartbeats: 2 } : {}),
+    ...(underWay > 1 ? { underWay: { inflightMax: underWay, chunksInflightMax: underWay } } : {}),
+  };
 }
 
-/** A client, or none if it has no requests. */
-function client<C extends Signature>(
-  name: string,
-  to: NodeId,
-  requests: readonly Reporting<C>["request"][],
-): { readonly [name: string]: Client<Reporting<C>> } {
-  return requests.length === 0 ? {} : { [name]: { to: [to], requests } };
+function broadcast(command: string): TotalOrderRequest {
+  return { type: "broadcast", commands: [command] };
 }
 
 /** The round in which the present coordinator got the role, or 0. */
