@@ -4,9 +4,10 @@
  * the earlier one.
  */
 
-import { isEqual } from "@quorate/checker";
+import { encode, isEqual } from "@quorate/checker";
 import type { Observer } from "@quorate/checker";
-import type { Plain, Signature, Tagged } from "@quorate/core";
+import type { Log, Plain, Signature, Tagged } from "@quorate/core";
+import { entriesOf } from "./log-view.ts";
 import type { LogView } from "./log-view.ts";
 import type { WithTotalOrder } from "./total-order.ts";
 
@@ -24,10 +25,18 @@ export function primaryObserver<S extends Signature, E extends Plain>(
       if (event.effects.some((effect) => effect.type === "output" && effect.output.type === "refused")) return history;
       const commands = commandsIn(event.input.request);
       if (commands.length === 0) return history;
+      // A refusal waits behind unwritten steps, so only the log shows it then.
+      if (!isEqual(event.disk, event.state.durable) && !isLogged(view.log(event.state.durable), commands))
+        return history;
       const term = view.term(event.state.durable);
       return { ...history, [term]: [...(history[term] ?? []), ...commands] };
     },
   };
+}
+
+/** Whether one of the commands is in the log, wherever the protocol's entries have it. */
+function isLogged(log: Log<Plain>, commands: readonly Plain[]): boolean {
+  return entriesOf(log).some(({ entry }) => commands.some((command) => encode(entry).includes(encode(command))));
 }
 
 /** In this interface, the type identifies a broadcast. */
