@@ -3,7 +3,7 @@
 import { encode } from "@quorate/checker";
 import type { Observer } from "@quorate/checker";
 import { isTotalOrderOutput } from "@quorate/core";
-import type { Plain, Signature, Tagged } from "@quorate/core";
+import type { Plain, Signature, State, Tagged } from "@quorate/core";
 
 export type ReadHistory = {
   /** The highest index that any node has delivered. */
@@ -16,8 +16,15 @@ export type ReadHistory = {
 
 const NOTHING: ReadHistory = { delivered: 0, asked: {}, answered: {} };
 
-/** Observes reads and deliveries; nothing if there are no reads, since that would only add states. */
-export function readObserver<S extends Signature>(reads: number): Observer<S, ReadHistory> {
+/**
+ * Observes reads and deliveries; nothing if there are no reads, since that would only add states.
+ *
+ * @param view tells how far a node has delivered. An answer includes no more than that, whatever index it names
+ */
+export function readObserver<S extends Signature>(
+  reads: number,
+  view?: { commitIndex(state: State<S>): number },
+): Observer<S, ReadHistory> {
   return {
     initial: NOTHING,
     observe(history, event) {
@@ -30,7 +37,8 @@ export function readObserver<S extends Signature>(reads: number): Observer<S, Re
         const { output } = effect;
         if (output.type === "deliver") next = { ...next, delivered: Math.max(next.delivered, output.index) };
         if (output.type !== "readable") continue;
-        next = { ...next, answered: { ...next.answered, [encode(output.id)]: output.index } };
+        const included = Math.min(output.index, view?.commitIndex(event.state) ?? Infinity);
+        next = { ...next, answered: { ...next.answered, [encode(output.id)]: included } };
       }
       return next;
     },

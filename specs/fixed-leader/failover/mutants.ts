@@ -241,5 +241,15 @@ export default mutants([
     parameters: { commands: 0, failovers: 1, heartbeats: 1, order: "fifo" },
     property: "electionSafety",
   },
+  {
+    id: "early-read",
+    about: "A follower answers a read before it has delivered everything up to its index.",
+    source: "Ongaro 2014, section 6.4",
+    file: reads,
+    find: `if (index <= commitIndex) return`,
+    replace: `return`,
+    parameters: { failovers: 1, reads: 1, pings: "on" },
+    property: "linearizableReads",
+  },
   ...guardMutants,
 ]);

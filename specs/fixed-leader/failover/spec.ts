@@ -103,7 +103,7 @@ export default spec({
         transport: lossReports([first], nodes.slice(1, 1 + given.reports)),
       }),
       observers: {
-        reads: readObserver<FixedLeader>(given.reads),
+        reads: readObserver<FixedLeader>(given.reads, view),
         leaders: leadersObserver(view),
         committed: commitmentsObserver(view),
         totalOrder: totalOrderObserver<FixedLeader>(),

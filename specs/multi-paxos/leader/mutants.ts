@@ -44,6 +44,6 @@ export default mutants([
     find: `if (index <= delivered)`,
     replace: `if (index <= delivered + 1)`,
     parameters: { nodes: 3, reads: 1, losses: 1, compactions: 1, resendAfter: 1, witness: "readWaitsForSnapshot" },
-    property: "readsAwaitDelivery",
+    property: "linearizableReads",
   },
 ]);

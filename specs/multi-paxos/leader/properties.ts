@@ -10,17 +10,6 @@ export type Histories = { readonly totalOrder: TotalOrderHistory; readonly reads
 
 type View = ClusterState<MultiPaxos, Histories>;
 
-/** A read waits until its node has delivered its index, and no longer. */
-export function readsAwaitDelivery(s: View): boolean {
-  const { state } = s.node("n2");
-  if (state === null) return true;
-  const { delivered, reads } = state.volatile;
-  return (
-    Object.values(s.history.reads.answered).every((index) => index <= delivered) &&
-    reads.every(({ index }) => index > delivered)
-  );
-}
-
 export const witnesses = {
   delivered: (s: View): boolean => s.history.totalOrder.order.length > 0,
 

@@ -9,7 +9,7 @@ import { totalOrderObserver } from "../../shared/total-order.ts";
 import { names, nodesOf } from "../shared/nodes.ts";
 import { slotsAlways, SNAPSHOT, timersRun } from "../shared/properties.ts";
 import { view } from "../shared/view.ts";
-import { readsAwaitDelivery, witnesses } from "./properties.ts";
+import { witnesses } from "./properties.ts";
 import type { Histories } from "./properties.ts";
 
 const [N1, N2] = [nodeId("n1"), nodeId("n2")];
@@ -64,8 +64,8 @@ export default spec({
         operator: [[N1], Array.from({ length: given.transfers }, () => ({ type: "transferLeadership", to: N2 }))],
         transport: lossReports([N1], [N2, N2].slice(0, given.reports)),
       }),
-      observers: { totalOrder: totalOrderObserver<MultiPaxos>(), reads: readObserver<MultiPaxos>(given.reads) },
-      always: { ...slotsAlways(nodes), linearizableReads, readsAwaitDelivery },
+      observers: { totalOrder: totalOrderObserver<MultiPaxos>(), reads: readObserver<MultiPaxos>(given.reads, view) },
+      always: { ...slotsAlways(nodes), linearizableReads },
       nodeSteps: { ...logNodeSteps(view), timersRun: timersRun(nodes) },
       sometimes: { [given.witness]: witnesses[given.witness] },
     });

@@ -80,7 +80,7 @@ export default spec({
       }),
       observers: {
         totalOrder: totalOrderObserver<MultiPaxos>(),
-        reads: readObserver<MultiPaxos>(given.reads),
+        reads: readObserver<MultiPaxos>(given.reads, view),
         primaries: isOrdered ? primaryObserver(view) : { initial: {}, observe: (history) => history },
       },
       always: {

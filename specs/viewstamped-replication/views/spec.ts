@@ -106,7 +106,7 @@ export default spec({
         leaders: leadersObserver(view),
         committed: commitmentsObserver(view),
         totalOrder: totalOrderObserver<ViewstampedReplication>(),
-        reads: readObserver<ViewstampedReplication>(given.reads),
+        reads: readObserver<ViewstampedReplication>(given.reads, view),
         primaries: commands.length > 1 ? primaryObserver(view) : { initial: {}, observe: (history) => history },
         ...(given.transferTimeouts > 0 ? { keptRole: keptRoleObserver } : {}),
       },

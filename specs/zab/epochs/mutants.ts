@@ -251,5 +251,15 @@ export default mutants([
     parameters: { begin: "compacted", commands: 0, silences: 1, heartbeats: 1, order: "fifo" },
     property: "snapshotsAreWhole",
   },
+  {
+    id: "early-read",
+    about: "A follower answers a read before it has delivered everything up to its index.",
+    source: "Ongaro 2014, section 6.4",
+    file: reads,
+    find: `if (index <= commitIndex) return`,
+    replace: `return`,
+    parameters: { begin: "compacted", commands: 0, reads: 1, clients: 3, order: "fifo" },
+    property: "linearizableReads",
+  },
   ...guardMutants,
 ]);

@@ -125,7 +125,7 @@ export default spec({
         leaders: leadersObserver(view),
         committed: commitmentsObserver(view, earlier.committed),
         totalOrder: totalOrderObserver<Zab>(earlier.broadcast),
-        reads: readObserver<Zab>(given.reads),
+        reads: readObserver<Zab>(given.reads, view),
         primaries: commands.length > 1 ? primaryObserver(view) : { initial: {}, observe: (history) => history },
       },
       always: {
