@@ -31,7 +31,8 @@ export function onPromise(
   if (after !== (known?.reached ?? delivered)) return unchanged(state);
   const reached = after + entries.length;
   const found = withReported(role.found, after - delivered, entries);
-  const promised = { node: from, reached, isWhole: reached >= last, chosen };
+  // The acceptor may have got chosen slots from another node since its first part, with other values than it has reported.
+  const promised = { node: from, reached, isWhole: reached >= last, chosen: known?.chosen ?? chosen };
   const counted = count(config, state, { ...role, found }, promised);
   if (promised.isWhole) {
     const isStuck = leaderOf(counted.state) === null && chosen < state.durable.log.before;
