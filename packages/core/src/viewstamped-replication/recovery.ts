@@ -3,13 +3,15 @@
  * from earlier views. So it takes part in nothing until it has the log of the latest primary.
  */
 
-import { ownerOf } from "../leader-log/index.ts";
+import { ownedAbove, ownerOf } from "../leader-log/index.ts";
+import { lastIndex } from "../log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import { majorityOf, othersOf } from "./config.ts";
-import { isNormal, leaderOf, primaryOf, send, unchanged, withRole, withTransfer } from "./effects.ts";
+import { andThen, isNormal, leaderOf, primaryOf, send, unchanged, withRole, withTransfer } from "./effects.ts";
 import { getState } from "./get-state.ts";
 import type { Recovery, RecoveryResponse } from "./messages.ts";
 import type { Config, Durable, Recovering, VrState, VrStep } from "./types.ts";
+import { startViewChange } from "./view-change.ts";
 
 export const RECOVERING: Recovering = { type: "recovering", responses: [] };
 
@@ -26,6 +28,9 @@ function diskOf({ nodes }: Config, { disks }: Durable, node: NodeId): number {
 /**
  * Only a node that is normal answers, and a primary only if it leads. From now on this node knows that earlier messages of the
  * sender are of a lost disk.
+ *
+ * A primary that learns of the loss goes on in its next view, if its log has grown in this one. A `newState` from before the loss
+ * may still be under way, and would end the recovery with fewer operations than the lost disk has acknowledged.
  */
 export function onRecovery(config: Config, state: VrState, from: NodeId, { disk }: Recovery): VrStep {
   const { durable } = state;
@@ -33,7 +38,11 @@ export function onRecovery(config: Config, state: VrState, from: NodeId, { disk 
   if (primaryOf(config, state) === config.self && leaderOf(state) === null) return unchanged(state);
   const disks = durable.disks.map((known, at) => (config.nodes[at] === from ? disk : known));
   const noted = disk === diskOf(config, durable, from) ? state : { ...state, durable: { ...durable, disks } };
-  return { state: noted, effects: [send(config, noted, from, { type: "recoveryResponse", disk, disks })] };
+  const needsView = noted !== state && lastIndex(durable.log) > (leaderOf(state)?.beginning ?? Infinity);
+  const view = ownedAbove(config.nodes, config.self, durable.view);
+  return andThen(needsView ? startViewChange(config, noted, view) : unchanged(noted), (next) => {
+    return { state: next, effects: [send(config, next, from, { type: "recoveryResponse", disk, disks })] };
+  });
 }
 
 /**
