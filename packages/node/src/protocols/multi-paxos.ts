@@ -1,6 +1,6 @@
 /** Multi-Paxos's settings for a node. */
 
-import { isRecord, log } from "@quorate/core";
+import { isRecord, log, sizeOf } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import {
   epochOf,
@@ -46,6 +46,9 @@ const multiPaxosLayout: Layout<Durable> = {
 function readSnapshotHead(head: Plain): Omit<Snapshot, "chunks"> {
   return isRecord(head) && head["group"] !== undefined ? laterSnapshotHead.parse(head) : snapshotHead.parse(head);
 }
+
+/** Less than this delays no heartbeat for long. A new leader that misses answers is cut off then, and has to give up in time. */
+const RESENT_BYTES_MIN = 16 * 1024;
 
 export const multiPaxosRunnable: Runnable<MultiPaxos> = {
   name: multiPaxos.name,
@@ -126,11 +129,13 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
   takeover: {
     givesUpFor(timer, state, { heartbeatMs, electionMs }) {
       const leader = leaderOf(state);
-      if (timer !== "heartbeat" || leader === null || state.volatile.delivered >= leader.beginning) return [];
+      if (timer !== "heartbeat" || leader === null) return [];
       const { nodes } = groupOf(state);
       const silentMax = Math.floor(electionMs / heartbeatMs);
       const missed = leader.progress.filter(({ node, silent }) => nodes.includes(node) && silent + 1 >= silentMax);
-      return missed.length < nodes.length / 2 ? [] : missed.map(({ node }) => node);
+      if (missed.length < nodes.length / 2) return [];
+      const resent = log.slice(state.durable.log, state.volatile.delivered + 1, leader.beginning);
+      return sizeOf(resent) < RESENT_BYTES_MIN ? [] : missed.map(({ node }) => node);
     },
     missesLeader(timer, { durable, volatile: { role, delivered } }) {
       if (timer !== "silence" || role.type !== "follower" || !role.isLed) return false;

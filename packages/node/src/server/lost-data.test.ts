@@ -27,7 +27,7 @@ async function start({ term = 3, index = 11, mark = "ours", ownMark = "ours" }: 
 }
 
 test.each([3, 5])("a leader that lacks an entry which was committed in term %i does not start", async (term) => {
-  await expect(start({ term })).rejects.toThrow("it lacks the entries 11 to 11");
+  await expect(start({ term })).rejects.toThrow(/it lacks the entries 11 to 11.*quorate failover/);
 });
 
 test.each<[string, Told]>([

@@ -56,7 +56,8 @@ export async function demandCommitted(
       if (index <= lastIndex || term >= replacedIn) return null;
       const reception = readReception(await ask(peerUrls, questionOf(introductionOf(memberId, record))));
       if (reception?.own.mark !== record.mark) return null;
-      return new OlderCopyError(memberId, id, { from: lastIndex + 1, through: index }, hasFixedMembers(protocol));
+      const lost = { from: lastIndex + 1, through: index };
+      return new OlderCopyError(memberId, id, lost, hasFixedMembers(protocol), true);
     }),
   );
   for (const finding of findings) if (finding.status === "fulfilled" && finding.value !== null) throw finding.value;

@@ -22,10 +22,12 @@ export class OlderCopyError extends Error {
     witness: MemberId,
     lost: { readonly from: number; readonly through: number },
     isFixed = false,
+    hasLed = false,
   ) {
+    const first = hasLed ? "let another one lead (quorate failover). Then " : "";
     super(
       `The data directory of the member ${memberId} is an older copy: it lacks the entries ${lost.from} to ${lost.through}, which the ` +
-        `member had acknowledged to ${witness}. Such a member can lose the cluster's data: ${replacing("it", isFixed)}.`,
+        `member had acknowledged to ${witness}. Such a member can lose the cluster's data: ${first}${replacing("it", isFixed)}.`,
     );
     this.name = "OlderCopyError";
   }

@@ -3,7 +3,7 @@
  * A leader of Multi-Paxos begins by sending all values that are not chosen yet. If it lost its place before they arrived, the next one
  * would do the same, for ever. So it does not give up before they have arrived, and its followers wait while a slow message comes in.
  *
- * To the protocol, these are timers that fire late. A leader that waits sends no heartbeats, so it does not prevent an election.
+ * To the protocol, these are timers that fire late. A leader that is cut off at that moment delays the next election until its connections end.
  */
 
 import type { NodeId, Signature, State } from "@quorate/core";
