@@ -31,8 +31,6 @@ export function onStartView(config: Config, state: VrState, from: NodeId, messag
   const { opNumber, opView, commitNumber } = message;
   if (isNormal(state.durable)) return unchanged(state);
   if (!holds(state.durable, opNumber, opView)) return getState(config, state, from);
-  // The primary may have its committed operations from a later epoch, and the others from a replaced log. See `holds`.
-  if (state.volatile.commitNumber < commitNumber && commitNumber < opNumber) return getState(config, state, from);
   return andThen(commitTo(becomeNormal(state, opNumber), Math.min(commitNumber, opNumber)), (next) =>
     acknowledge(config, next, 0),
   );

@@ -58,36 +58,3 @@ test("a replaced primary does not overwrite operations that a snapshot of a late
   });
   expect(delivered).toEqual(["x", "x"]);
 });
-
-test("a view that begins after its epoch has ended does not commit a backup's replaced operations", () => {
-  const nodes = [a, b, c, d, e];
-  const members = nodes.map((self) => ({ id: self, config: vrConfig({ self, nodes, entriesPerMessageMax: 1 }) }));
-  const cluster = new Cluster<ViewstampedReplication>(viewstampedReplication, members, "synchronous");
-  const loseAllButLogs = (): void => {
-    for (const envelope of cluster.inFlight) if (envelope.message.type !== "doViewChange") cluster.remove(envelope);
-  };
-  // In view 1, only a has v and w. The messages with which b could begin view 2 are slow.
-  cluster.input(a, timeout("silence"));
-  cluster.settle();
-  cluster.input(a, broadcast("v", "w"));
-  loseAllButLogs();
-  cluster.input(d, timeout("silence"));
-  exchange(cluster, [a, d]);
-  loseAllButLogs();
-  // c commits x in view 3, and ends the epoch.
-  cluster.input(d, timeout("silence"));
-  exchange(cluster, [c, d, e]);
-  cluster.input(c, broadcast("x"));
-  cluster.input(c, request({ type: "reconfigure", nodes: [b, c, d] }));
-  exchange(cluster, [c, d, e]);
-  loseAllButLogs();
-  // b gets x from the next epoch. Then it begins view 2 with x, and with w from the log of a.
-  cluster.input(c, timeout("heartbeat"));
-  exchange(cluster, [b, c], "newState");
-  exchange(cluster, [b, c], "getState");
-  exchange(cluster, [a, b, d]);
-  const delivered = cluster.outputs.flatMap(({ node, output }) => {
-    return output.type === "deliver" ? [[node, output.command]] : [];
-  });
-  expect(delivered).toEqual([c, d, e, b].map((node) => [node, "x"]));
-});

@@ -17,9 +17,6 @@ export function viewAt({ log, snapshot }: Durable, index: OpNumber): View {
 /**
  * Whether the log, or the snapshot before it, has an entry with this viewstamp. Then it equals every other log with that entry up
  * to there, since a primary gives its numbers in the order of its own log.
- *
- * There is one exception, for entries that will never be committed. A node that has got committed operations from a later epoch may
- * still take part in a replaced view, and append that view's entries to them.
  */
 export function holds(durable: Durable, index: OpNumber, view: View): boolean {
   const { log } = durable;

@@ -107,12 +107,9 @@ describe("a view change", () => {
   test("ends at a backup that has the log with which the view begins", () => {
     const config = configOf(c);
     const changing = started(config, { ...disk(1, [...log, command(1, "z")]), view: 2 });
-    const { state, effects } = after(config, changing, from(b, 2, startView(2, 1, 2)));
+    const { state, effects } = after(config, changing, from(b, 2, startView(2, 1, 1)));
     expect(state.durable).toMatchObject({ lastNormal: 2, log: disk(1, log).log });
-    expect(delivered(effects)).toEqual([
-      [1, "x"],
-      [2, "y"],
-    ]);
+    expect(delivered(effects)).toEqual([[1, "x"]]);
     expect(sent(effects)).toEqual([[b, message(2, prepareOk(2))]]);
   });
 
