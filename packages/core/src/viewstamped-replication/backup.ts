@@ -30,6 +30,8 @@ export function onPrepare(config: Config, state: VrState, from: NodeId, message:
 export function onStartView(config: Config, state: VrState, from: NodeId, message: StartView): VrStep {
   const { opNumber, opView, commitNumber } = message;
   if (isNormal(state.durable)) return unchanged(state);
+  // The primary may lack the further committed operations, see `hasCommitted`.
+  if (opNumber < state.volatile.commitNumber) return getState(config, state, from);
   if (!holds(state.durable, opNumber, opView)) return getState(config, state, from);
   return andThen(commitTo(becomeNormal(state, opNumber), Math.min(commitNumber, opNumber)), (next) =>
     acknowledge(config, next, 0),

@@ -58,3 +58,45 @@ test("a replaced primary does not overwrite operations that a snapshot of a late
   });
   expect(delivered).toEqual(["x", "x"]);
 });
+
+/** View 4 has committed x and ended the epoch. c has got only x from there, and is in view 3 with b, whose log is v, w. */
+function withReplacedView(): Cluster<ViewstampedReplication> {
+  const nodes = [a, b, c, d, e];
+  const members = nodes.map((self) => ({ id: self, config: vrConfig({ self, nodes, entriesPerMessageMax: 1 }) }));
+  const cluster = new Cluster<ViewstampedReplication>(viewstampedReplication, members, "synchronous");
+  const loseAll = (): void => {
+    for (const envelope of cluster.inFlight) cluster.remove(envelope);
+  };
+  // Only a has x of view 1, and only b has v and w of view 2.
+  cluster.input(a, timeout("silence"));
+  cluster.settle();
+  cluster.input(a, broadcast("x"));
+  cluster.input(b, timeout("silence"));
+  exchange(cluster, [b, c, d], "startView");
+  cluster.input(b, broadcast("v", "w"));
+  loseAll();
+  // b and d call for view 3, and their messages to c are slow.
+  cluster.input(d, timeout("silence"));
+  exchange(cluster, [b, d]);
+  const slow = cluster.inFlight.filter(({ to }) => to === c);
+  cluster.input(d, timeout("silence"));
+  exchange(cluster, [a, d, e]);
+  cluster.input(d, request({ type: "reconfigure", nodes }));
+  exchange(cluster, [a, d, e]);
+  loseAll();
+  cluster.input(d, timeout("heartbeat"));
+  exchange(cluster, [c, d], "newState");
+  exchange(cluster, [c, d], "getState");
+  for (const envelope of slow) cluster.deliver(envelope);
+  return cluster;
+}
+
+test("a node with operations from a later epoch does not continue them with the log of a replaced view", () => {
+  const cluster = withReplacedView();
+  exchange(cluster, [b, c]);
+  cluster.settle();
+  const delivered = cluster.outputs.flatMap(({ node, output }) =>
+    output.type === "deliver" ? [`${node} ${JSON.stringify(output.command)}`] : [],
+  );
+  expect(delivered.sort()).toEqual([a, b, c, d, e].map((node) => `${node} "x"`));
+});

@@ -24,9 +24,12 @@ export function getState(config: Config, state: VrState, from: NodeId): VrStep {
   return { state: withTransfer(waiting, asked), effects: [send(config, state, from, body)] };
 }
 
-/** In this node's own view, its log is the beginning of its primary's. Otherwise only the committed part is certain. */
+/**
+ * In this node's own view, its log is the beginning of its primary's. Otherwise only the committed part is certain, and its last operation
+ * comes again to be compared: see `hasCommitted`.
+ */
 function newTransfer({ durable, volatile }: VrState, from: NodeId): Transfer {
-  const agreed = isNormal(durable) ? lastIndex(durable.log) : volatile.commitNumber;
+  const agreed = isNormal(durable) ? lastIndex(durable.log) : Math.max(0, volatile.commitNumber - 1);
   return { from, agreed, incoming: null };
 }
 

@@ -18,12 +18,22 @@ export function onNewState(config: Config, state: VrState, from: NodeId, message
   const { transfer } = state.volatile;
   const { after, entries, opNumber, commitNumber } = message;
   if (transfer?.from !== from || after !== transfer.agreed) return unchanged(state);
+  if (!hasCommitted(state, message)) return unchanged(state);
   const agreed = after + entries.length;
   const durable = withEntries(state.durable, after, entries);
   const taken = withTransfer({ ...state, durable }, { from, agreed, incoming: null });
   return andThen(commitTo(taken, Math.min(commitNumber, agreed)), (next) => {
     return agreed < opNumber ? getState(config, next, from) : finish(config, next, agreed);
   });
+}
+
+/**
+ * Whether the sender's log has this node's committed operations. They may come from a later epoch, and so from a view that has replaced
+ * the sender's. A log made of both would count as equal to the sender's, since it ends with the same viewstamp.
+ */
+function hasCommitted({ durable, volatile: { commitNumber } }: VrState, { after, entries }: NewState): boolean {
+  const entry = entries[commitNumber - after - 1];
+  return after >= commitNumber || (entry !== undefined && holds(durable, commitNumber, entry.view));
 }
 
 /** This node has the log of `transfer.from`, which ends with `opNumber`. What it has behind that is of earlier views. */

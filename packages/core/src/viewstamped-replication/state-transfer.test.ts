@@ -100,12 +100,16 @@ describe("state transfer", () => {
     const behind = after(config, started(config, disk(1, log, { commitNumber: 1 })), from(b, 2, commit(3, 1, 1)));
     expect(behind.state.durable).toMatchObject({ view: 2, lastNormal: 1, log: disk(1, log).log });
     expect(sent(behind.effects)).toEqual([
-      [b, message(2, getState(1))],
+      [b, message(2, getState(0))],
       [b, message(2, prepareOk(0, 1))],
     ]);
     const changing = after(config, behind, from(a, 4, { type: "startViewChange" }));
     expect(sent(changing.effects)).toEqual([[a, message(4, doViewChange(1, 3, 1))]]);
-    const caughtUp = after(config, behind, from(b, 2, newState(1, [command(1, "y"), command(2, "!")], 2)));
+    const caughtUp = after(
+      config,
+      behind,
+      from(b, 2, newState(0, [command(1, "x"), command(1, "y"), command(2, "!")], 2)),
+    );
     expect(caughtUp.state.durable).toMatchObject({
       lastNormal: 2,
       log: disk(2, [command(1, "x"), command(1, "y"), command(2, "!")]).log,

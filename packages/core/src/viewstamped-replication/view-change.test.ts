@@ -118,7 +118,14 @@ describe("a view change", () => {
     const changing = started(config, { ...disk(1, log, { commitNumber: 1 }), view: 2 });
     const asked = after(config, changing, from(b, 2, startView(3, 1)));
     expect(asked.state.durable.lastNormal).toBe(1);
-    expect(sent(asked.effects)).toEqual([[b, message(2, getState(1))]]);
+    expect(sent(asked.effects)).toEqual([[b, message(2, getState(0))]]);
+  });
+
+  test("does not end at a backup that has committed more than the primary has", () => {
+    const config = configOf(c);
+    const changing = started(config, { ...disk(1, log, { commitNumber: 1 }), view: 2 });
+    const { state } = after(config, changing, from(b, 2, startView(0, 0)), from(b, 2, newState(0, [])));
+    expect(state.durable).toEqual(changing.state.durable);
   });
 
   test("ends at a backup that has begun to get the log, and then hears where it began", () => {
