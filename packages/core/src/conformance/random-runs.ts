@@ -21,22 +21,31 @@ export function demandNoFailure<E>(
   simulate: (events: readonly E[]) => unknown,
   { runs, seed: given }: Tries,
 ): void {
-  const failureOf = (events: readonly E[]): string | null => {
-    try {
-      simulate(events);
-      return null;
-    } catch (error) {
-      return String(error);
-    }
-  };
   const property = fc.property(schedules, (events) => void simulate(events));
   const seeded = given === null ? {} : { seed: given };
   const { failed, seed, counterexample } = fc.check(property, { numRuns: runs, endOnFailure: true, ...seeded });
   if (!failed) return;
   const [events = []] = counterexample ?? [];
+  throw shortFailure(events, simulate, seed);
+}
+
+/** The error for a schedule that fails, with as few of its events as show the same failure. */
+export function shortFailure<E>(
+  events: readonly E[],
+  simulate: (events: readonly E[]) => unknown,
+  seed: number,
+): Error {
+  const failureOf = (list: readonly E[]): string | null => {
+    try {
+      simulate(list);
+      return null;
+    } catch (error) {
+      return String(error);
+    }
+  };
   const name = nameOf(failureOf(events));
   const short = shorten(events, (list) => nameOf(failureOf(list)) === name);
-  throw new Error(`${failureOf(short) ?? ""} Seed ${seed}, ${short.length} events: ${JSON.stringify(short)}`);
+  return new Error(`${failureOf(short) ?? ""} Seed ${seed}, ${short.length} events: ${JSON.stringify(short)}`);
 }
 
 /** The name of the property without the details. */

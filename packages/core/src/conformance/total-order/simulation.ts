@@ -6,6 +6,7 @@ import type { Calls, Envelope, Node } from "../cluster.ts";
 import { choose, perform } from "../schedule.ts";
 import { Acknowledged } from "./acknowledged.ts";
 import { Clients } from "./clients.ts";
+import { keepsCommitted } from "./committed.ts";
 import type { Asked, CommonAsked, OrderEvent } from "./events.ts";
 import { LogProperties } from "./log-properties.ts";
 import { demand } from "./subject.ts";
@@ -84,7 +85,7 @@ export class Simulation<S extends Signature> {
         perform(this.#cluster, event);
     }
     this.#cut();
-    this.#clients.hear(this.#cluster.outputs);
+    this.hear();
   }
 
   /**
@@ -100,7 +101,7 @@ export class Simulation<S extends Signature> {
     for (let round = 0; round < ROUNDS_MAX; round++) {
       for (const { id } of this.#cluster.nodes) {
         for (const [timer, { kind }] of this.#timers()) {
-          if (kind !== "patient") for (const node of this.#cluster.nodes) this.#fireAt(node.id, timer);
+          if (kind !== "patient") for (const node of this.#cluster.nodes) this.fireAt(node.id, timer);
         }
         this.settle();
         const leader = this.#latestLeader();
@@ -129,21 +130,27 @@ export class Simulation<S extends Signature> {
     const arrived: Envelope<S>[] = [];
     while (arrived.length < MESSAGES_MAX) {
       if (isOver()) return arrived;
-      this.#write();
+      this.write();
       this.#cut();
       const [next] = this.#cluster.inFlight;
       if (next !== undefined) {
         this.#deliver(next);
         arrived.push(next);
       } else if (this.#cluster.nodes.every(({ life }) => life === null || life.unwritten.length === 0)) {
-        this.#clients.hear(this.#cluster.outputs);
+        this.hear();
         return arrived;
       }
     }
     throw new Error("comesToRest does not hold: the nodes send to each other without end.");
   }
 
-  #write(): void {
+  /** Checks the outputs that are new. */
+  hear(): void {
+    this.#clients.hear(this.#cluster.outputs);
+  }
+
+  /** All disks write. */
+  write(): void {
     for (const { id, life } of this.#cluster.nodes) {
       if (life !== null && life.unwritten.length > 0) this.#cluster.persist(id, life.unwritten.length);
     }
@@ -158,17 +165,18 @@ export class Simulation<S extends Signature> {
     return Object.entries<TimerUse>(this.#subject.timers);
   }
 
-  #fireAt(id: NodeId, timer: S["timer"]): void {
+  /** Fires a timer, if it runs. */
+  fireAt(id: NodeId, timer: S["timer"]): void {
     const node = this.#cluster.nodes.find((other) => other.id === id);
     if (node?.life?.timers.includes(timer)) this.#cluster.input(id, { type: "timeout", timer });
   }
 
   #flow(count: number, shuffle: number, bounce: number): void {
     for (const [timer, { kind }] of this.#timers()) {
-      if (kind === "heartbeat") for (const { id } of this.#cluster.nodes) this.#fireAt(id, timer);
+      if (kind === "heartbeat") for (const { id } of this.#cluster.nodes) this.fireAt(id, timer);
     }
     for (let delivered = 0; delivered < count; delivered++) {
-      this.#write();
+      this.write();
       this.#cut();
       const next = choose(this.#cluster.inFlight, shuffle * (delivered + 1));
       if (next === undefined) return;
@@ -259,6 +267,7 @@ export class Simulation<S extends Signature> {
         // The promises of this protocol alone come first, since it is closer to the cause of a failure.
         this.#watcher.onStep?.(config, state, input, step, timers);
         this.#properties?.step(idOf(config), config, state, step.state);
+        demand(keepsCommitted(view, state, step.state), "committedStays", `${idOf(config)} changes a committed entry`);
         acknowledged.onStep(idOf(config), step.state, this.#cluster?.nodes ?? []);
         return step;
       },

@@ -1,0 +1,41 @@
+/**
+ * Random runs in phases of all total order protocols. Some bugs show in only one of thousands, so run more after a change of a protocol:
+ * `QUORATE_RANDOM_RUNS=30000 npm run test:long -- phases -t Zab`.
+ */
+
+import { env } from "node:process";
+import { expect, test } from "vitest";
+import { truncateAfter } from "../log/index.ts";
+import { zab } from "../zab/index.ts";
+import { fixedLeaderCases, multiPaxosCases, paxosRoundsCases, raftCases, vrCases, zabCases } from "./phase-cases.ts";
+import { triesIn } from "./random-runs.ts";
+import type { Tries } from "./random-runs.ts";
+import { demandInPhases } from "./total-order/phases.ts";
+
+const protocols: readonly (readonly [string, number, (tries: Tries) => number])[] = [
+  ["Viewstamped Replication", 150, (tries) => demandInPhases(vrCases, tries)],
+  ["Multi-Paxos", 80, (tries) => demandInPhases(multiPaxosCases, tries)],
+  ["Zab", 80, (tries) => demandInPhases(zabCases, tries)],
+  ["Raft", 30, (tries) => demandInPhases(raftCases, tries)],
+  ["the fixed leader", 30, (tries) => demandInPhases(fixedLeaderCases, tries)],
+  ["Paxos in rounds", 30, (tries) => demandInPhases(paxosRoundsCases, tries)],
+];
+
+test.each(protocols)("%s keeps the properties, in runs that deliver commands", (_name, runs, demand) => {
+  demand(triesIn(env, runs));
+  expect(demand({ runs: 10, seed: 1 })).toBeGreaterThan(10);
+});
+
+test("a node that drops committed entries is found, with the seed of that run", () => {
+  const step: typeof zab.step = (config, state, input) => {
+    const { durable, volatile } = state;
+    if (input.type !== "timeout" || input.timer !== "silence" || volatile.commitIndex <= durable.log.before) {
+      return zab.step(config, state, input);
+    }
+    const next = zab.step(config, state, input);
+    const log = truncateAfter(durable.log, volatile.commitIndex - 1);
+    return { ...next, state: { ...next.state, durable: { ...next.state.durable, log } } };
+  };
+  const faulty = zabCases.map((of) => ({ ...of, subject: { ...of.subject, protocol: { ...zab, step } } }));
+  expect(() => demandInPhases(faulty, { runs: 20, seed: 1 })).toThrow(/committedStays does not hold.* Seed \d+/);
+});
