@@ -256,8 +256,13 @@ export const guardMutants: readonly Mutant[] = guards([
     about: "A snapshot replaces a log that has its last entry, and later ones that were acknowledged.",
     source: "Ongaro and Ousterhout 2014, Figure 13, step 6",
     file: follower,
-    find: `if (holds(state.durable, index, indexEpoch)) {`,
-    replace: `if (false) {`,
+    find: `  if (holds(state.durable, index, indexEpoch)) {
+    return andThen(commitTo(state, index), (next) =>
+      answer(config, next, from, message, { type: "agreed", index: agreedIndex(next) }),
+    );
+  }
+`,
+    replace: "",
     parameters: { commands: 2, compactions: 1, reports: 1 },
     property: "committedIsDurable",
   },

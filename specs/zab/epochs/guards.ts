@@ -174,8 +174,13 @@ export const guardMutants: readonly Mutant[] = guards([
     about: "A snapshot replaces a history that has its last transaction, and later ones that were acknowledged.",
     source: "Ongaro and Ousterhout 2014, Figure 13, step 6",
     file: follower,
-    find: `if (holds(state.durable, index, indexEpoch)) {`,
-    replace: `if (false) {`,
+    find: `  if (holds(state.durable, index, indexEpoch)) {
+    return andThen(commitTo(acceptHistory(state, index, beginning), index), (next) =>
+      acknowledge(config, next, from, message, agreedIndex(next)),
+    );
+  }
+`,
+    replace: "",
     parameters: { compactions: 1, reports: 1, clients: 1, commands: 2 },
     property: "committedIsDurable",
   },
