@@ -43,3 +43,9 @@ test("one bit is flipped, and no other", () => {
   flipped?.writeUInt8(2, PAGE);
   expect(flipped).toEqual(whole);
 });
+
+test.each([0, 1] as const)("page %i can be torn in a file that is shorter than a page", (page) => {
+  const file = join(directory, "short");
+  damageFile(file, whole.subarray(0, 600), { type: "tornHead", page, sectors: 1 });
+  expect(readFileSync(file)).toEqual(Buffer.concat([whole.subarray(0, 512), Buffer.alloc(88, page === 0 ? 0 : 1)]));
+});

@@ -85,7 +85,7 @@ export function damageFile(file: string, whole: Buffer, damage: Damage): void {
       damaged.fill(0, Math.max(0, whole.length - PAGE + damage.sectors * SECTOR));
       return writeFileSync(file, damaged);
     case "tornHead":
-      damaged.fill(0, damage.page * PAGE + damage.sectors * SECTOR, (damage.page + 1) * PAGE);
+      damaged.subarray(damage.page * PAGE + damage.sectors * SECTOR, (damage.page + 1) * PAGE).fill(0);
       return writeFileSync(file, damaged);
     case "misplaced":
       whole.copy(damaged, page(damage.to), page(damage.from), page(damage.from) + PAGE);
