@@ -60,7 +60,7 @@ export default spec({
     commands: integer("commands that a client broadcasts at the first node", { min: 0, max: 3, default: 1 }),
     others: integer("commands that another client broadcasts at the second node", { min: 0, max: 2, default: 1 }),
     reads: integer("reads at the second node", { min: 0, max: 1, default: 0 }),
-    compactions: integer("snapshots that the first node makes of its first messages", { min: 0, max: 1, default: 0 }),
+    compactions: integer("snapshots of its first messages at the first node", { min: 0, max: 1, default: 0 }),
     compacted: integer("messages in such a snapshot", { min: 1, max: 3, default: 1 }),
     heartbeats: integer("heartbeats per run, at most; after one, the second node proposes too", {
       min: 0,

@@ -238,7 +238,15 @@ export default mutants([
     file: heartbeat,
     find: `silent < silentHeartbeats`,
     replace: `silent <= silentHeartbeats`,
-    parameters: { nodes: 2, clients: 1, heartbeats: 3, patience: 3, repeatsEpoch: true, pings: "on", order: "fifo" },
+    parameters: {
+      nodes: 2,
+      clients: 1,
+      heartbeats: 3,
+      silentHeartbeats: 3,
+      repeatsEpoch: true,
+      pings: "on",
+      order: "fifo",
+    },
     property: "steppedDown",
   },
   {

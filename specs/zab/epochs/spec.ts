@@ -65,7 +65,7 @@ export default spec({
     transfers: integer("requests to the last node to let the first one take over", { min: 0, max: 1, default: 0 }),
     transferTimeouts: integer("timeouts of such a transfer per run, at most", { min: 0, max: 1, default: 0 }),
     heartbeats: integer("heartbeat timeouts per run, at most", { min: 0, max: 4, default: 0 }),
-    patience: integer("heartbeats without an answer after which a leader gives a follower up", {
+    silentHeartbeats: integer("heartbeats without an answer after which a leader gives a follower up", {
       min: 1,
       max: 10,
       default: 10,
@@ -99,7 +99,7 @@ export default spec({
     const options = {
       entriesPerMessageMax: given.batch,
       sendsPings: given.pings === "on",
-      silentHeartbeats: given.patience,
+      silentHeartbeats: given.silentHeartbeats,
       repeatsEpoch: given.repeatsEpoch,
     };
     return cluster<Zab, Histories>({
@@ -164,7 +164,7 @@ export default spec({
               restored: (s: View) => s.nodes.filter(({ disk }) => disk.snapshot !== null).length > compactors,
             }
           : {}),
-        ...(given.begin === "leader" && given.heartbeats >= given.patience && nodes.length > 1
+        ...(given.begin === "leader" && given.heartbeats >= given.silentHeartbeats && nodes.length > 1
           ? {
               /** The leader has given up before any other node has missed it. */
               steppedDown: (s: View) =>

@@ -2,23 +2,14 @@
 
 import { expect, test } from "vitest";
 import { Cluster } from "../conformance/cluster.ts";
+import { exchange } from "../conformance/exchange.ts";
 import { a, b, broadcast, request, timeout } from "../conformance/multi-paxos-scenario.ts";
 import { nodeId } from "../protocol.ts";
 import type { NodeId } from "../protocol.ts";
 import { multiPaxos, multiPaxosConfig } from "./index.ts";
-import type { Message, MultiPaxos } from "./index.ts";
+import type { MultiPaxos } from "./index.ts";
 
 const [c, d, e] = [nodeId("c"), nodeId("d"), nodeId("e")];
-
-/** Delivers the messages between `nodes` in order, until one of the type `until` is next. */
-function exchange(cluster: Cluster<MultiPaxos>, nodes: readonly NodeId[], until?: Message["type"]): void {
-  for (;;) {
-    const next = cluster.inFlight.find(({ from, to }) => nodes.includes(from) && nodes.includes(to));
-    if (next === undefined || next.message.type === until) return;
-    cluster.remove(next);
-    cluster.deliver(next);
-  }
-}
 
 test("a candidate does not deliver a proposal that a chosen slot has replaced between two parts of a promise", () => {
   const nodes = [a, b, c, d, e];

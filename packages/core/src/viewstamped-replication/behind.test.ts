@@ -2,23 +2,14 @@
 
 import { expect, test } from "vitest";
 import { Cluster } from "../conformance/cluster.ts";
+import { exchange } from "../conformance/exchange.ts";
 import { a, b, broadcast, request, timeout } from "../conformance/viewstamped-replication-scenario.ts";
 import { nodeId } from "../protocol.ts";
 import type { NodeId } from "../protocol.ts";
 import { viewstampedReplication, vrConfig } from "./index.ts";
-import type { Message, ViewstampedReplication } from "./index.ts";
+import type { ViewstampedReplication } from "./index.ts";
 
 const [c, d, e] = [nodeId("c"), nodeId("d"), nodeId("e")];
-
-/** Delivers the messages between `nodes` in order, until one of the type `until` is next. */
-function exchange(cluster: Cluster<ViewstampedReplication>, nodes: readonly NodeId[], until?: Message["type"]): void {
-  for (;;) {
-    const next = cluster.inFlight.find(({ from, to }) => nodes.includes(from) && nodes.includes(to));
-    if (next === undefined || next.message.type === until) return;
-    cluster.remove(next);
-    cluster.deliver(next);
-  }
-}
 
 test("a replaced primary does not overwrite operations that a snapshot of a later epoch has shown to be committed", () => {
   const nodes = [a, b, c, d, e];

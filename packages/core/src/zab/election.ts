@@ -9,7 +9,7 @@ import type { Vote } from "./messages.ts";
 import { changeRole, incomingOf, LOOKING } from "./roles.ts";
 import type { Config, ZabState, ZabStep } from "./types.ts";
 
-/** There is no leader, or it is lost. Its chunks stay, since a transfer may take longer than from one break of the line to the next. */
+/** Looks for a leader. Chunks from the last one stay, since the line may break several times during one transfer. */
 export function look(config: Config, state: ZabState): ZabStep {
   const incoming = incomingOf(state.volatile.role);
   return andThen(

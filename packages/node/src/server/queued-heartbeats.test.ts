@@ -4,6 +4,7 @@ import type { Signature } from "@quorate/core";
 import { expect, test } from "vitest";
 import { multiPaxosRunnable } from "../protocols/multi-paxos.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
+import { HeldTimers } from "./held-timers.ts";
 import { QueuedHeartbeats } from "./queued-heartbeats.ts";
 
 function started(receivingMs: number) {
@@ -67,4 +68,19 @@ test.each([
   [100, 30_000, false],
 ])("a follower waits for a message of %i ms after %i ms of silence: %s", async (receivingMs, silentMs, isHeld) => {
   expect(await started(receivingMs)("silence", silentMs)).toBe(isHeld);
+});
+
+test.each([
+  ["leader", true],
+  ["other", false],
+])("a message from %s lets a follower wait: %s", (from, isHeld) => {
+  const timers = new HeldTimers<Signature>({
+    runnable: { takeover: { givesUpFor: () => [], missesLeader: () => true } },
+    setup: { heartbeatMs: 100, electionMs: 1_000 },
+    lines: { arrived: () => Promise.resolve(), receivingMs: () => 100 },
+    clock: new FakeClock(),
+    tellSlow: () => {},
+  });
+  timers.onHeard(nodeId(from), nodeId("leader"));
+  expect(timers.holds("silence", { durable: null, volatile: null })).toBe(isHeld);
 });
