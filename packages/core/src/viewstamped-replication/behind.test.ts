@@ -40,6 +40,11 @@ test("a replaced primary does not overwrite operations that a snapshot of a late
   // The snapshot makes a deliver its own x. Then the answer of b arrives, and a restarts.
   cluster.input(c, timeout("heartbeat"));
   exchange(cluster, [a, c], "newState");
+  // a has left the view of b, and no longer waits for that answer.
+  expect(cluster.nodes.find(({ id }) => id === a)?.life?.memory).toMatchObject({
+    durable: { view: 3 },
+    volatile: { commitNumber: 1, transfer: null },
+  });
   exchange(cluster, [a, b]);
   cluster.settle();
   cluster.crash(a);
