@@ -11,6 +11,8 @@ import type { Strength } from "../liveness/tasks.ts";
 import { didYouMean } from "@quorate/core/words";
 import { checkNodes } from "./check-nodes.ts";
 import { checkSynchrony } from "./check-synchrony.ts";
+import { checkPrefix } from "./prefix.ts";
+import type { PrefixStep } from "./prefix.ts";
 import { checkSymmetry } from "../symmetry/declaration.ts";
 import { checkValencyOfCluster } from "../valency/claim.ts";
 import type { Symmetry } from "../symmetry/declaration.ts";
@@ -205,6 +207,8 @@ export interface ClusterOptions<S extends Signature, H extends { readonly [name:
 > {
   /** The nodes by name, in the order in which their steps are tried. */
   readonly nodes: { readonly [name: string]: ClusterNode<S> };
+  /** Events after the start of the nodes; the search begins after them. Observers see them, and properties only their result. */
+  readonly prefix?: readonly PrefixStep<NoInfer<S>>[];
   readonly network?: Partial<Network>;
   readonly faults?: Faults;
   /**
@@ -280,6 +284,7 @@ const length: Check = (value, place) => {
 const checkOptions = fields<Cluster["options"]>({
   ...PROPERTY_CHECKS,
   nodes: each(fields<ClusterNode<Signature>>({ protocol, config: anything, disks })),
+  prefix: list,
   network: fields<Network>({
     links: oneOf("reliable", "fair-loss", "arbitrary"),
     order: oneOf("none", "fifo"),
@@ -330,11 +335,13 @@ export function cluster<
   H extends { readonly [name: string]: Plain } = { readonly [name: string]: Plain },
 >(options: ClusterOptions<S, H>): Cluster {
   checkOptions(options, "cluster(...)");
-  checkNodes(options as unknown as Cluster["options"]);
-  checkLinks(options as unknown as Cluster["options"]);
-  checkSynchrony(options as unknown as Cluster["options"]);
-  checkValencyOfCluster(options as unknown as Cluster["options"]);
-  return { kind: "cluster", options: options as unknown as Cluster["options"] };
+  const untyped = options as unknown as Cluster["options"];
+  checkNodes(untyped);
+  checkLinks(untyped);
+  checkPrefix(untyped, liarsOf(untyped).length > 0);
+  checkSynchrony(untyped);
+  checkValencyOfCluster(untyped);
+  return { kind: "cluster", options: untyped };
 }
 
 /** @throws TypeError if cut links are not between nodes */

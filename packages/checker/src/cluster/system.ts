@@ -30,7 +30,6 @@ import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { Hasher } from "../values/hash.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
-import { callTwice, internResult } from "../values/purity.ts";
 import { ClusterActions } from "./actions.ts";
 import { duePlaces, PLACES_A_WORD } from "./bag.ts";
 import { ConditionsTable } from "./budgets.ts";
@@ -44,7 +43,8 @@ import { Forgeries } from "./forgeries.ts";
 import { Histories, observerSlots } from "./histories.ts";
 import type { ObserverSlot } from "./histories.ts";
 import { ClusterMemory } from "./memory.ts";
-import { fingerprintOf, LastStateSink } from "./last-state-sink.ts";
+import { diskChoices, initialState } from "./initial-states.ts";
+import { LastStateSink } from "./last-state-sink.ts";
 import { Links } from "./links.ts";
 import { NodeSteps } from "./node-steps.ts";
 import { NodeViews } from "./node-views.ts";
@@ -100,6 +100,8 @@ export class ClusterSystem implements System, ClusterLayout {
   /** Whether each delivery takes its message out of the network; and whether none does. */
   readonly #consumes: boolean;
   readonly #keepsAll: boolean;
+  /** Whether equal messages in flight are one. */
+  readonly #isSet: boolean;
   /** The messages that may be forged. */
   readonly forged: readonly Envelope<Signature>[];
   readonly #forgeries: Forgeries;
@@ -137,6 +139,7 @@ export class ClusterSystem implements System, ClusterLayout {
     // Equal messages are one in a set, so a delivery that consumes it would lose the others.
     const mayMerge = !this.#consumes || network.loss === "unlimited";
     const isSet = network.order === "none" && network.duplication === "unlimited" && mayMerge;
+    this.#isSet = isSet;
     this.#keepsAll = isSet && !this.#consumes;
     this.#loss = this.conditions.line("loss");
     this.#duplication = this.conditions.line("duplication");
@@ -226,62 +229,27 @@ export class ClusterSystem implements System, ClusterLayout {
   }
 
   initial(sink: Sink): void {
-    const disks = Object.values(this.options.nodes).map(({ protocol, config, disks: given }, node) => {
-      const name = `${given === undefined ? `${protocol.name}.initial` : "disks"} of node ${this.nodeNames[node]}`;
-      const contents = given ?? [callTwice(name, [], () => protocol.initial(config))];
-      const status = this.options.faults?.byzantine?.includes(this.nodeNames[node] ?? "") ? "byzantine" : "down";
-      return contents.map((disk) => internResult(name, [], this.tableOf(node), { status, disk }));
-    });
-    const choices = disks.reduce<readonly (readonly number[])[]>(
-      (before, own) => before.flatMap((locals) => own.map((local) => [...locals, local])),
-      [[]],
-    );
-    for (const locals of choices) this.#begin(sink, locals);
+    for (const locals of diskChoices(this)) {
+      Object.assign(this.from, initialState(this, locals, this.#isSet));
+      Object.assign(this.from.notes, NO_NOTES);
+      // Nothing sleeps or is suspect at the start, whatever was expanded before.
+      this.#writer.sleepers.begin(NO_NOTES);
+      this.#writer.isSuspect = false;
+      this.#writer.isNodeStepBroken = false;
+      if (this.options.synchrony?.since === "start") this.#synchronise();
+      const { words, length, lo, hi } = this.from;
+      sink.reserve(length);
+      sink.words.set(words.subarray(0, length), sink.at);
+      sink.emit(length, lo, hi, NO_NOTES, ABSENT, 0);
+    }
   }
 
-  /** Emits the state in which all nodes have started. @param locals the local states before that, with the disks */
-  #begin(sink: Sink, locals: readonly number[]): void {
-    const start = this.outcomes.happenings.intern({ type: "start", isFirst: true });
-    const { from } = this;
-    const words = new Int32Array(this.slots);
-    words.set(locals);
-    for (const [client, counts] of this.#clients.counts.entries()) words[this.clientAt + client] = counts.intern(0);
-    for (const [index, observer] of Object.values(this.options.observers ?? {}).entries()) {
-      const name = `the initial history of observer ${this.observers[index]?.name}`;
-      words[this.historyAt + index] = internResult(name, [], this.tableOf(this.historyAt + index), observer.initial);
-    }
-    words[this.conditionsAt] = this.conditions.initial;
-    Object.assign(from, { words, at: 0, length: this.slots, ...fingerprintOf(words, (slot) => this.tableOf(slot)) });
-    Object.assign(from.notes, NO_NOTES);
-
-    // Nothing sleeps at the start, whatever was expanded before.
-    this.#writer.sleepers.begin(NO_NOTES);
-    // Each node's start is a separate transition; only the last one's result is a state.
-    const collector = new LastStateSink();
-    const adopt = (): void => {
-      Object.assign(from, {
-        words: collector.words,
-        at: 0,
-        length: collector.length,
-        lo: collector.lo,
-        hi: collector.hi,
-      });
-      from.notes.histories = 0;
-      collector.words = new Int32Array(0);
-    };
-    for (let node = 0; node < this.nodeNames.length; node++) {
-      const outcome = this.outcomes.happen(node, from.words[from.at + node] as number, start);
-      if (outcome === IMPOSSIBLE) continue;
-      this.#emit(collector, node, ~start, outcome, NONE, this.conditions.initial, ABSENT, 0);
-      adopt();
-    }
-    if (this.options.synchrony?.since === "start") {
-      this.#synchronous?.begin(collector, this.conditions.initial);
-      adopt();
-    }
-    sink.reserve(from.length);
-    sink.words.set(from.words.subarray(0, from.length), sink.at);
-    sink.emit(from.length, from.lo, from.hi, NO_NOTES, ABSENT, 0);
+  /** Makes the initial state at `from` synchronous. */
+  #synchronise(): void {
+    const after = new LastStateSink();
+    this.#synchronous?.begin(after, this.conditions.initial);
+    const { words, length, lo, hi } = after;
+    Object.assign(this.from, { words, length, lo, hi });
   }
 
   get actions(): readonly string[] {

@@ -22,6 +22,8 @@ import type {
 import { forgedMessages } from "../cluster/forged-messages.ts";
 import { encode } from "../values/encode.ts";
 import type { NaiveSystem, NaiveTask, NaiveTransition } from "./explore.ts";
+import { afterPrefix } from "./prefix.ts";
+import type { NaiveEvents } from "./prefix.ts";
 
 /** Steps whose durable state is not on disk yet, oldest first, with the effects that wait for it. */
 type Unwritten = { readonly durable: Plain; readonly effects: readonly Effect<Signature>[] };
@@ -62,6 +64,8 @@ type State = {
   readonly side: readonly string[] | null;
   /** Once the cluster is synchronous: the time until each running timer fires. */
   readonly timeLeft: TimeLeft | null;
+  /** Only before the initial state: all messages stay in the order of sending. */
+  readonly isInPrefix?: true;
 };
 
 /** Of a timer that was running when the cluster became synchronous, only the longest possible time is known. */
@@ -135,21 +139,23 @@ export function naiveCluster(
   });
 
   const sent = (state: State, from: string, effects: readonly Effect<Signature>[]): State => {
-    let messages = [...state.network];
+    const messages = [...state.network];
     for (const effect of effects) {
       if (effect.type !== "send" || isByzantine(effect.to)) continue;
       const isCut = options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(effect.to)) === true;
       // A node always reaches itself.
       if (isCut && from !== effect.to) continue;
-      const envelope: Envelope<Signature> = { from: nodeId(from), to: effect.to, message: effect.message };
-      const mayMerge = network.consumes !== true || network.loss === "unlimited";
-      const present = messages.some((other) => encode(other) === encode(envelope));
-      if (network.order === "none" && network.duplication === "unlimited" && mayMerge && present) continue;
-      messages.push(envelope);
+      messages.push({ from: nodeId(from), to: effect.to, message: effect.message });
     }
-    if (network.order === "none") messages = sortedByEncoding(messages);
-    else messages = sortedByLink(messages, ids);
-    return { ...state, network: messages };
+    return withMessages(state, messages);
+  };
+
+  const withMessages = (state: State, messages: readonly Envelope<Signature>[]): State => {
+    if (state.isInPrefix === true) return { ...state, network: messages };
+    if (network.order === "fifo") return { ...state, network: sortedByLink(messages, ids) };
+    const isSet = network.duplication === "unlimited" && (network.consumes !== true || network.loss === "unlimited");
+    const kept = isSet ? [...new Map(messages.map((envelope) => [encode(envelope), envelope])).values()] : messages;
+    return { ...state, network: sortedByEncoding(kept) };
   };
 
   /** A running node after a step, and the effects that take effect at once. */
@@ -477,6 +483,12 @@ export function naiveCluster(
     });
   };
 
+  const crashed = (state: State, id: string, next: Down): State => {
+    const timeLeft = state.timeLeft === null ? null : { ...state.timeLeft, [id]: {} };
+    const event = { type: "crash", node: nodeId(id), disk: next.disk } as const;
+    return observed({ ...state, timeLeft, nodes: { ...state.nodes, [id]: next } }, event);
+  };
+
   const crashes = (state: State, id: string, now: Up): NaiveTransition<State>[] =>
     (
       [
@@ -485,11 +497,7 @@ export function naiveCluster(
       ] as const
     ).flatMap(([budget, status, action]) => {
       if (!may(state, budget) || options.faults?.mayCrash?.includes(id) === false) return [];
-      const next: Local = { status, disk: now.disk };
-      const timeLeft = state.timeLeft === null ? null : { ...state.timeLeft, [id]: {} };
-      const crashed = { ...state, timeLeft, nodes: { ...state.nodes, [id]: next } };
-      const event = { type: "crash", node: nodeId(id), disk: now.disk } as const;
-      return [{ action, state: spent(observed(crashed, event), budget) }];
+      return [{ action, state: spent(crashed(state, id, { status, disk: now.disk }), budget) }];
     });
 
   const requests = (state: State): NaiveTransition<State>[] =>
@@ -512,6 +520,32 @@ export function naiveCluster(
     return sides(ids).map((side) => ({ action: "partition", state: { ...spent(state, "partitions"), side } }));
   };
 
+  const up = (state: State, id: string): Up => {
+    const now = local(state, id);
+    if (now.status !== "up") throw new RangeError(`${id} is not up.`);
+    return now;
+  };
+
+  const prefixEvents: NaiveEvents<State> = {
+    input(state, id, asked) {
+      const now = up(state, id);
+      if (asked.type === "timeout") {
+        if (!now.timers.includes(asked.timer)) throw new RangeError(`${id} has no timer ${asked.timer}.`);
+        return fired(state, id, now, asked.timer);
+      }
+      const isIdle = asked.type === "receive" && encode(given(id, now, asked)) === encode({ now, released: [] });
+      return isIdle && network.order === "none" ? state : input(state, id, now, asked);
+    },
+    stop: (state, id) => crashed(state, id, { status: "stopped", disk: up(state, id).disk }),
+    restart(state, id) {
+      const { disk } = up(state, id);
+      return started(crashed(state, id, { status: "down", disk }), id, disk);
+    },
+    write: (state) =>
+      ids.flatMap((id) => (local(state, id).status === "up" ? writes(state, id, up(state, id)) : []))[0]?.state ?? null,
+    arrivals: (state) => candidates(state).filter((at) => local(state, state.network[at]?.to ?? "").status === "up"),
+  };
+
   return {
     initial: () => {
       const empty: State = {
@@ -526,12 +560,16 @@ export function naiveCluster(
         ),
         side: null,
         timeLeft: null,
+        isInPrefix: true,
       };
       const start = (states: readonly State[], id: string): readonly State[] => {
         const { protocol, config, disks = [protocol.initial(config)] } = node(id);
         return states.flatMap((state) => disks.map((disk) => started(state, id, disk)));
       };
-      const first = ids.reduce(start, [empty]);
+      const first = ids.reduce(start, [empty]).map((state): State => {
+        const { isInPrefix: _, ...played } = afterPrefix(state, options.prefix ?? [], prefixEvents);
+        return withMessages(played, played.network);
+      });
       return options.synchrony?.since === "start"
         ? first.flatMap((state) => synchronised(state).map((next) => next.state))
         : first;
@@ -613,7 +651,8 @@ function sides(ids: readonly string[]): readonly (readonly string[])[] {
 }
 
 function sortedByEncoding<T>(items: readonly T[]): T[] {
-  return [...items].sort((a, b) => (encode(a) < encode(b) ? -1 : 1));
+  const encoded = items.map((item) => ({ item, text: encode(item) }));
+  return encoded.sort((a, b) => (a.text < b.text ? -1 : 1)).map(({ item }) => item);
 }
 
 /** Sorts messages by sender and then by receiver, in the order of `ids`, and keeps the order within each link. */

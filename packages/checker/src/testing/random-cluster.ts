@@ -18,6 +18,8 @@ import type {
 import { cluster } from "../cluster/cluster.ts";
 import { forgedMessages } from "../cluster/forged-messages.ts";
 import type { Refinement } from "../refinement/refinement.ts";
+import { prefixRules, withPrefix } from "./random-prefix.ts";
+import type { StepRule } from "./random-prefix.ts";
 import { protocolTable, tableProtocol } from "./random-protocol.ts";
 import type { ProtocolTable, TableSignature } from "./random-protocol.ts";
 import { abstractTable, refinementOf } from "./random-refinement.ts";
@@ -155,6 +157,7 @@ type ClusterTable = {
   readonly disks: { readonly node: number; readonly contents: readonly number[] } | null;
   /** Whether the first two nodes have no link between them. */
   readonly isCut: boolean;
+  readonly prefix: readonly StepRule[];
 };
 
 /** Neither in alphabetical order nor in its reverse. */
@@ -305,10 +308,11 @@ export function randomCluster(
       deadlock: fc.constantFrom("forbidden", "allowed"),
       disks: fc.option(fc.record({ node: fc.nat(2), contents: fc.constantFrom([0, 1], [1], [2, 0]) }), { freq: 2 }),
       isCut: fc.oneof({ weight: 3, arbitrary: fc.constant(false) }, { weight: 1, arbitrary: fc.constant(true) }),
+      prefix: fc.oneof({ weight: 4, arbitrary: fc.constant([]) }, { weight: 1, arbitrary: prefixRules }),
     })
     .map((table: ClusterTable) => ({
       table,
       network,
-      subject: () => withForged(clusterOf(table, network, isSymmetric)),
+      subject: () => withForged(withPrefix(clusterOf(table, network, isSymmetric), isSymmetric ? [] : table.prefix)),
     }));
 }

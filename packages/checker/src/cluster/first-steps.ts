@@ -1,0 +1,175 @@
+/** The steps of a cluster before its initial state: all nodes start, and then the prefix is played. */
+
+import type { Signature } from "@quorate/core";
+import { didYouMean } from "@quorate/core/words";
+import { SubjectError } from "../subject-error.ts";
+import { callTwice, internResult } from "../values/purity.ts";
+import type { Happening, Local } from "./local.ts";
+import { NEXT, NOTHING_HAPPENS, RECORD, SENDS_FROM, SENDS_TO } from "./outcomes.ts";
+import type { MessageFilter, PrefixStep } from "./prefix.ts";
+import type { ClusterSystem } from "./system.ts";
+
+type Selected = "all" | MessageFilter<Signature>;
+
+/** One step of a prefix has at most so many deliveries, and a node so many writes in a row. */
+const EVENTS_MAX = 1_000;
+/** An error lists at most so many messages. */
+const SHOWN_MAX = 12;
+
+/** A single run, in ids. Unlike a state of the search, it knows in which order all messages were sent. */
+export class FirstSteps {
+  /** By node. */
+  readonly locals: number[];
+  histories: number;
+  /** Oldest first. */
+  inFlight: number[] = [];
+  readonly #system: ClusterSystem;
+  /** The current step, for errors. */
+  #place = "prefix";
+
+  /** @param locals those before the start, with the disks */
+  constructor(system: ClusterSystem, locals: readonly number[], histories: number) {
+    this.#system = system;
+    this.locals = [...locals];
+    this.histories = histories;
+  }
+
+  /** @throws SubjectError if a step of the prefix can't happen */
+  play(): void {
+    const { prefix = [] } = this.#system.options;
+    for (const node of this.locals.keys()) this.#happen(node, { type: "start", isFirst: true });
+    if (prefix.length === 0) return;
+    this.#flush();
+    for (const [index, step] of prefix.entries()) {
+      this.#place = `prefix[${index}]`;
+      this.#take(step);
+      this.#flush();
+    }
+  }
+
+  #take(step: PrefixStep<Signature>): void {
+    if ("deliver" in step) {
+      this.#deliver(step.deliver, step.until);
+    } else if ("lose" in step) {
+      this.inFlight = this.inFlight.filter((envelope) => !this.#selects("lose", step.lose, envelope));
+    } else if ("stop" in step) {
+      this.#happen(this.#running(step.stop), { type: "stop" });
+    } else if ("restart" in step) {
+      const node = this.#running(step.restart);
+      this.#happen(node, { type: "crash" });
+      this.#happen(node, { type: "start", isFirst: false });
+    } else if ("request" in step) {
+      this.#happen(this.#running(step.node), { type: "request", request: step.request });
+    } else {
+      this.#fire(step.node, step.timeout);
+    }
+  }
+
+  #fire(name: string, timer: string): void {
+    const node = this.#running(name);
+    const local = this.#local(node);
+    const timers = local.status === "up" ? local.timers : [];
+    if (!timers.includes(timer)) {
+      const others = timers.length === 0 ? "It has none" : `It has ${timers.join(", ")}`;
+      this.#fail(`${name} has no running timer ${timer}.${didYouMean(timer, timers)} ${others}`);
+    }
+    this.#happen(node, { type: "timeout", timer });
+  }
+
+  #deliver(selected: Selected, until: MessageFilter<Signature> | undefined): void {
+    const { outcomes } = this.#system;
+    for (let count = 0; count <= EVENTS_MAX; count++) {
+      const at = this.inFlight.findIndex(
+        (id, index) => this.#canArrive(id, index) && this.#selects("deliver", selected, id),
+      );
+      const envelope = this.inFlight[at];
+      if (envelope === undefined) {
+        if (count === 0) this.#fail(`deliver selects no message that can arrive. ${this.#inFlightText()}`);
+        if (until !== undefined) this.#fail(`until selects none of the delivered messages. ${this.#inFlightText()}`);
+        return;
+      }
+      if (until !== undefined && this.#selects("until", until, envelope)) return;
+      this.inFlight.splice(at, 1);
+      const node = outcomes.receivers[envelope] as number;
+      this.#apply(node, outcomes.receive(node, this.locals[node] as number, envelope));
+      this.#flush();
+    }
+    this.#fail(
+      `the nodes still answer each other after ${EVENTS_MAX} messages. Select fewer, or end the step with until`,
+    );
+  }
+
+  /** Whether its receiver runs, and no message is before it on a link that keeps the order. */
+  #canArrive(envelope: number, index: number): boolean {
+    const { outcomes, links } = this.#system;
+    if (this.#local(outcomes.receivers[envelope] as number).status !== "up") return false;
+    return (
+      links === null || this.inFlight.findIndex((other) => links.linkOf(other) === links.linkOf(envelope)) === index
+    );
+  }
+
+  #selects(field: string, selected: Selected, envelope: number): boolean {
+    if (selected === "all") return true;
+    const sent = this.#system.outcomes.envelopes.value(envelope);
+    return callTwice(`${this.#place}.${field}`, [sent], selected, { check: checkAnswer });
+  }
+
+  /** Writes all unwritten steps to the disks. */
+  #flush(): void {
+    for (const [node, name] of this.#system.nodeNames.entries()) {
+      for (let count = 0; isBehind(this.#local(node)); count++) {
+        if (count === EVENTS_MAX) this.#fail(`${name} still has more to write after ${EVENTS_MAX} writes`);
+        this.#happen(node, { type: "persist", steps: 1 });
+      }
+    }
+  }
+
+  #happen(node: number, happening: Happening): void {
+    const { outcomes } = this.#system;
+    const id = internResult(this.#place, [], outcomes.happenings, happening);
+    this.#apply(node, outcomes.happen(node, this.locals[node] as number, id));
+  }
+
+  #apply(node: number, outcome: number): void {
+    if (outcome <= NOTHING_HAPPENS) return;
+    const { records, sends } = this.#system.outcomes;
+    const record = outcome * RECORD;
+    this.locals[node] = records[record + NEXT] as number;
+    this.inFlight = this.inFlight.concat(sends.slice(records[record + SENDS_FROM], records[record + SENDS_TO]));
+    this.histories = this.#system.histories.after(this.histories, outcome);
+  }
+
+  /** The index of a node that has to be up. */
+  #running(name: string): number {
+    const node = this.#system.outcomes.nodeIndex(name);
+    if (this.#local(node).status !== "up") this.#fail(`${name} has stopped`);
+    return node;
+  }
+
+  #local(node: number): Local {
+    return this.#system.tableOf(node).value(this.locals[node] as number) as Local;
+  }
+
+  #inFlightText(): string {
+    const texts = this.inFlight.slice(0, SHOWN_MAX).map((envelope) => {
+      const { from, to, message } = this.#system.outcomes.envelopes.value(envelope);
+      return `${message.type} ${from} -> ${to}`;
+    });
+    const more = this.inFlight.length - texts.length;
+    return texts.length === 0
+      ? "None is in flight"
+      : `In flight: ${texts.join(", ")}${more > 0 ? `, and ${more} more` : ""}`;
+  }
+
+  #fail(reason: string): never {
+    throw new SubjectError(`${this.#place} can't happen: ${reason}`, true);
+  }
+}
+
+function isBehind(local: Local): boolean {
+  return local.status === "up" && local.behind !== null;
+}
+
+function checkAnswer(answer: unknown): void {
+  if (typeof answer !== "boolean") throw new TypeError("it should return true or false");
+}
