@@ -146,7 +146,7 @@ export const guardMutants: readonly Mutant[] = guards([
     about: "A node leads before its disk has the epoch.",
     source: "packages/core/src/fixed-leader/README.md, the change of leaders",
     file: index,
-    find: `durable.epoch === state.durable.epoch ? lead(config, state) : unchanged(state)`,
+    find: `isAppointed(config, durable, state.durable.epoch) ? lead(config, state) : unchanged(state)`,
     replace: `lead(config, state)`,
     parameters: {
       nodes: 2,

@@ -3,9 +3,10 @@
 import type { NodeId } from "../protocol.ts";
 import { send, SET_HEARTBEAT, unchanged } from "./effects.ts";
 import { epochAfterHandover } from "./epoch.ts";
+import type { Epoch } from "./epoch.ts";
 import type { Appoint } from "./messages.ts";
 import { prepareToLead } from "./roles.ts";
-import type { Config, FixedLeaderState, FixedLeaderStep } from "./types.ts";
+import type { Config, Durable, FixedLeaderState, FixedLeaderStep } from "./types.ts";
 
 /** Tells the leader that it was appointed. Repeated with each heartbeat until this node hears from the leader. */
 export function appoint(config: Config, state: FixedLeaderState): FixedLeaderStep {
@@ -25,6 +26,14 @@ export function onAppoint(config: Config, state: FixedLeaderState, from: NodeId,
   const isFailover = durable.leader === null && durable.appointer === from && epoch === durable.epoch;
   if (!isHandover && !isFailover) return unchanged(state);
   return prepareToLead(config, state, epoch);
+}
+
+/**
+ * Whether `disk` names this node as the leader of `epoch`. The epoch alone is not enough: a failover writes it before the appointment,
+ * which this node would accept a second time after a restart.
+ */
+export function isAppointed({ self }: Config, disk: Durable, epoch: Epoch): boolean {
+  return disk.epoch === epoch && disk.leader === self;
 }
 
 /**

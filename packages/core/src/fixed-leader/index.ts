@@ -9,7 +9,7 @@
 import { emptyLog } from "../log/index.ts";
 import type { NodeId, Protocol } from "../protocol.ts";
 import { onAnswer } from "./answers.ts";
-import { appoint, onAppoint, resume } from "./appointment.ts";
+import { appoint, isAppointed, onAppoint, resume } from "./appointment.ts";
 import { onPersistedLog } from "./commit.ts";
 import { firstLeader } from "./config.ts";
 import { andThen, send, SET_HEARTBEAT, unchanged } from "./effects.ts";
@@ -177,7 +177,7 @@ function onPersisted(config: Config, state: FixedLeaderState, durable: Durable):
     case "leader":
       return onPersistedLog(config, state, durable);
     case "starting":
-      return durable.epoch === state.durable.epoch ? lead(config, state) : unchanged(state);
+      return isAppointed(config, durable, state.durable.epoch) ? lead(config, state) : unchanged(state);
     case "fencing":
       return onPersistedEpoch(config, state, durable);
     case "follower":
