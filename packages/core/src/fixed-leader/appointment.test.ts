@@ -71,3 +71,23 @@ test("an earlier write in the epoch of a failover does not let the appointed nod
   expect(run.delivered(c)).toEqual(["x", "y"]);
   expect(run.delivered(a)).toEqual(["x", "y"]);
 });
+
+test("a handover ends although the new leader hears of its epoch before it is appointed", () => {
+  const run = new Run();
+  run.beat(a);
+  const late = run.inFlight.filter(({ to }) => to === b);
+  run.loseAll();
+  run.ask(a, { type: "transferLeadership", to: b });
+  run.settle();
+  run.ask(b, { type: "transferLeadership", to: a });
+  run.among([a, b], "appoint");
+  run.loseAll();
+  // The answer is `superseded`, with the epoch that a is to lead.
+  for (const envelope of late) run.deliver(envelope);
+  run.settle();
+  run.beat(b);
+  run.settle();
+  run.ask(a, { type: "broadcast", commands: ["x"] });
+  run.settle();
+  expect(run.delivered(c)).toEqual(["x"]);
+});

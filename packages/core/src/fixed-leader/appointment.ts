@@ -2,7 +2,7 @@
 
 import type { NodeId } from "../protocol.ts";
 import { send, SET_HEARTBEAT, unchanged } from "./effects.ts";
-import { epochAfterHandover } from "./epoch.ts";
+import { epochAfterHandover, HANDOVERS_MAX } from "./epoch.ts";
 import type { Epoch } from "./epoch.ts";
 import type { Appoint } from "./messages.ts";
 import { prepareToLead } from "./roles.ts";
@@ -22,8 +22,12 @@ export function appoint(config: Config, state: FixedLeaderState): FixedLeaderSte
  */
 export function onAppoint(config: Config, state: FixedLeaderState, from: NodeId, { epoch }: Appoint): FixedLeaderStep {
   const { durable } = state;
-  const isHandover = durable.leader === from && epoch === epochAfterHandover(durable.epoch);
-  const isFailover = durable.leader === null && durable.appointer === from && epoch === durable.epoch;
+  const isVacant = durable.leader === null && epoch === durable.epoch;
+  // The answer to a late message of this node may have brought the epoch of the handover already.
+  const isHandover = isVacant
+    ? epoch % HANDOVERS_MAX !== 0
+    : durable.leader === from && epoch === epochAfterHandover(durable.epoch);
+  const isFailover = isVacant && durable.appointer === from;
   if (!isHandover && !isFailover) return unchanged(state);
   return prepareToLead(config, state, epoch);
 }
