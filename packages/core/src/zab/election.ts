@@ -27,6 +27,10 @@ export function voteToAll(config: Config, state: ZabState): ZabStep {
 /** A vote promises nothing, so it need not wait for the disk. Observers and removed nodes wait for a leader. */
 function vote(config: Config, state: ZabState, voters: readonly NodeId[]): ZabStep {
   if (!mayLead(config, state)) return unchanged(state);
+  return sendVotes(config, state, voters);
+}
+
+function sendVotes(config: Config, state: ZabState, voters: readonly NodeId[]): ZabStep {
   const nodes = voters.filter((node) => node !== config.self);
   const own = { type: "vote", ...endOf(state.durable) } as const;
   return { state, effects: nodes.map((node) => send(config, state, node, own, "now")) };
@@ -48,6 +52,11 @@ export function onVote(config: Config, state: ZabState, from: NodeId, message: V
   }
   if (volatile.role.type !== "looking") return unchanged(state);
   const order = compare(message, endOf(durable));
+  const configuration = configurationOf(config, state);
+  // The sender counts this observer as a voter, for example by a change that was never committed. It may need support that it can't get
+  // here, while it denies its own to the other voters. So the observer asks to lead, and then hands over.
+  const blocksSender = order < 0 && configuration.observers.includes(config.self) && !mayLead(config, state);
+  if (blocksSender) return sendVotes(config, state, votersOf(configuration));
   const isLater = order === 0 ? from > config.self : order > 0;
   const isSupporter = order === 0 && volatile.role.supporters.includes(from);
   return isLater || isSupporter

@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { Cluster } from "../conformance/cluster.ts";
+import { exchange } from "../conformance/exchange.ts";
 import {
   a,
   ack,
@@ -166,6 +167,38 @@ describe("a new node", () => {
     for (const id of [a, b]) ensemble.input(id, { type: "timeout", timer: "silence" });
     ensemble.beat();
     expect(ensemble.leaders).toEqual([d]);
+  });
+
+  test("leads for a moment as an observer, if its history is too late to support the voter that needs it", () => {
+    const ensemble = new Ensemble();
+    const { cluster } = ensemble;
+    const loseAll = (): void => {
+      for (const envelope of cluster.inFlight) cluster.remove(envelope);
+    };
+    ensemble.input(c, reconfigure([a, b, c], [d]));
+    // Only c has the change that gives d a vote.
+    cluster.input(c, reconfigure([a, b, c, d]));
+    cluster.crash(c);
+    loseAll();
+    // Only d accepts the history of the next leader, which then stops for ever.
+    for (const id of [a, b]) cluster.input(id, { type: "timeout", timer: "silence" });
+    exchange(cluster, [a, b], "newLeader");
+    exchange(cluster, [b, d]);
+    expect(ensemble.leaders).toEqual([b]);
+    cluster.crash(b);
+    loseAll();
+    cluster.start(c);
+    for (const id of [a, d]) cluster.input(id, { type: "timeout", timer: "silence" });
+    for (let round = 0; round < 30; round++) {
+      for (const { id, life } of cluster.nodes) {
+        if (life?.timers.includes("heartbeat") === true) cluster.input(id, HEARTBEAT);
+        exchange(cluster, [a, c, d]);
+      }
+    }
+    expect(ensemble.leaders).toEqual([a]);
+    cluster.input(a, broadcast("x"));
+    exchange(cluster, [a, c, d]);
+    expect(ensemble.delivered(c)).toEqual(["x"]);
   });
 
   test("gets a snapshot with the members at its end", () => {
