@@ -53,7 +53,7 @@ export default mutants([
     about: "A node grants prevotes although it has a leader.",
     source: "Ongaro 2014, section 9.6: only those grant that have not heard from a leader",
     file: prevote,
-    find: `  if (hasLeader(config, state)) return unchanged(state);\n`,
+    find: `  if (hasLeader(config, state) && !showsLaterLeader(config, state, message)) return unchanged(state);\n`,
     replace: "",
     parameters: { checkQuorum: false },
     property: "undisturbed",

@@ -143,7 +143,7 @@ function votesGranted(config: RaftConfig, before: RaftState, from: NodeId, messa
   demand(step.effects.some(setsElectionTimer), "votesGranted", `the election timer goes on after a vote for ${from}`);
 }
 
-/** Dissertation, section 9.6: a node says whether it would vote, and only if it has no leader. */
+/** Dissertation, section 9.6: a node says whether it would vote, and only if it has no leader, or a replaced one. */
 function preVotesGranted(config: RaftConfig, before: RaftState, from: NodeId, message: PreVote, step: RaftStep): void {
   const answer = onlyAnswer("preVoteReply", from, step, "preVotesGranted");
   const isStale = message.term < before.durable.term;
@@ -153,7 +153,8 @@ function preVotesGranted(config: RaftConfig, before: RaftState, from: NodeId, me
   const { role } = before.volatile;
   const isFollowing = config.checkQuorum === null && role.type === "follower" && role.leader !== null;
   const isLed = role.type === "leader" || isFollowing || hasRecentLeader(config, before);
-  const isDeserved = !isLed && isUpToDate(before, message);
+  const isReplaced = config.checkQuorum === null && message.lastLogTerm > before.durable.term;
+  const isDeserved = (!isLed || isReplaced) && isUpToDate(before, message);
   demand((answer !== undefined) === isDeserved, "preVotesGranted", `${from} ${isDeserved ? "deserves" : "gets"} one`);
   demand(answer === undefined || answer.term === message.term, "preVotesGranted", "a grant names another term");
 }

@@ -79,6 +79,14 @@ describe("a question", () => {
     expect(afterIn(counting, silent, from(b, 2, preVote(2, 2))).effects).toEqual([sent(b, 2, preVoted(true))]);
   });
 
+  test("is granted despite a leader if the log ends in a later term, unless leaders check their quorum", () => {
+    const heard = from(c, 2, entriesAfter(2, 2, []));
+    expect(afterIn(config, fresh, heard, from(d, 3, preVote(3, 3))).effects).toEqual([sent(d, 3, preVoted(true))]);
+    expect(afterIn(config, fresh, heard, from(d, 3, preVote(3, 2))).effects).toEqual([]);
+    const counting = configWith({ preVote: true, checkQuorum: { electionTicks: 2 } });
+    expect(afterIn(counting, fresh, heard, from(d, 3, preVote(3, 3))).effects).toEqual([]);
+  });
+
   test("is not granted by a leader", () => {
     const alone = configWith({ preVote: true, voters: [a] });
     const leader = afterIn(alone, started(disk([]), alone), timeout("election")).state;

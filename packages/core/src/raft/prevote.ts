@@ -32,7 +32,7 @@ export function onPreVote(config: RaftConfig, state: RaftState, from: NodeId, me
   if (message.term < term) {
     return { state, effects: [send(config, state, from, { type: "preVoteReply", voteGranted: false })] };
   }
-  if (hasLeader(config, state)) return unchanged(state);
+  if (hasLeader(config, state) && !showsLaterLeader(config, state, message)) return unchanged(state);
   if (compareLogs(message, lastEntry(state.durable)) < 0) return unchanged(state);
   return { state, effects: [grant(config, state, from, message)] };
 }
@@ -52,6 +52,14 @@ function hasLeader(config: RaftConfig, state: RaftState): boolean {
   if (role.type === "leader") return true;
   if (config.checkQuorum !== null) return hasRecentLeader(config, state);
   return role.type === "follower" && role.leader !== null;
+}
+
+/**
+ * An entry of a later term shows that this node's leader was replaced. Without `checkQuorum` it may never learn that otherwise:
+ * it sends nothing to members that were added since.
+ */
+function showsLaterLeader(config: RaftConfig, state: RaftState, { lastLogTerm }: PreVote): boolean {
+  return config.checkQuorum === null && lastLogTerm > state.durable.term;
 }
 
 export function onPreVoteReply(config: RaftConfig, state: RaftState, from: NodeId, message: PreVoteReply): RaftStep {
