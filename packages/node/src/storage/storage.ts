@@ -57,7 +57,7 @@ export type Storage<D> = {
   write(durable: D, committed?: number): Promise<void>;
   /**
    * Writes the commit index if no other write has included it, so that a start knows which entries are committed. Call it when
-   * writes have paused: then a long journal also goes to the database.
+   * writes have paused: then a long journal also goes to the database. During a write it does nothing.
    *
    * @throws like `write`
    */
@@ -201,7 +201,8 @@ async function start<D>(
       return writer.write(state);
     },
     settle: async (upTo) => {
-      if (upTo <= settled) return;
+      // A state that waits for the writer may have entries up to `upTo` that were replaced since.
+      if (upTo <= settled || writer.isBusy) return;
       known = Math.max(known, upTo);
       await writer.again();
     },

@@ -39,6 +39,11 @@ export class Writer<D> {
     return this.#failure === null ? this.#held : null;
   }
 
+  /** Whether a write is in progress. */
+  get isBusy(): boolean {
+    return this.#running !== null;
+  }
+
   /** Writes the last state again, unless another write is in progress, because data that are written with it have changed. */
   async again(): Promise<void> {
     if (this.#written === null || this.#running !== null || this.#isEnded) return;

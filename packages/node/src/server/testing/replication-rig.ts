@@ -84,6 +84,7 @@ type Given = {
   readonly checkpoint?: Checkpoint | null;
   readonly save?: (checkpoint: Checkpoint) => Promise<void>;
   readonly storeChunks?: () => Promise<void>;
+  readonly settle?: (committed: number) => Promise<void>;
   readonly write?: (durable: Raft["durable"], committed: number) => Promise<void>;
   readonly send?: (to: NodeId, message: Raft["message"]) => void;
   readonly finishesCompactions?: () => boolean;
@@ -100,6 +101,7 @@ export function open({
   checkpoint = null,
   save = done,
   storeChunks = done,
+  settle = done,
   write = done,
   send = nothing,
   finishesCompactions = () => true,
@@ -114,7 +116,7 @@ export function open({
     origin: "o",
     durable,
     write,
-    storage: { ...IDLE.storage, committed, checkpoint, save, storeChunks },
+    storage: { ...IDLE.storage, committed, checkpoint, save, storeChunks, settle },
     send,
     finishesCompactions,
     compaction: { commands: commandsMax, bytes: 1_000_000, kept: 0.1, changedBytes: CHANGED_BYTES },
