@@ -49,11 +49,11 @@ export function snapshotsAreWhole({ nodes }: { readonly nodes: Collection<View> 
   return snapshots.every(({ chunks }) => isEqual(chunks, SNAPSHOT));
 }
 
-/** A node leads only once its disk has the epoch, and does not begin an epoch again that it leads. */
-export function leadsOnce({ state: before }: View, { state, disk }: View): boolean {
+/** A node leads only once its disk names it as the leader of the epoch, and does not begin an epoch again that it leads. */
+export function leadsOnce({ state: before }: View, { id, state, disk }: View): boolean {
   if (state === null) return true;
   const { role } = state.volatile;
-  if (role.type === "leader") return disk.epoch === state.durable.epoch;
+  if (role.type === "leader") return disk.epoch === state.durable.epoch && disk.leader === id;
   const hasLed = before?.volatile.role.type === "leader" && before.durable.epoch === state.durable.epoch;
   return role.type !== "starting" || !hasLed;
 }

@@ -28,6 +28,12 @@ export function leadsOnDisk(_: View, { state, disk }: View): boolean {
   return state === null || !view.isLeader(state) || disk.lastNormal === state.durable.view;
 }
 
+/** A node that has lost its disk takes part in no view until it has recovered, section 4.3 of the paper. */
+export function recoversFirst(_: View, { state }: View): boolean {
+  if (state === null || !state.durable.isRecovering) return true;
+  return state.volatile.role.type === "recovering" || state.volatile.role.type === "outside";
+}
+
 /** The chunks of all snapshots in the models. */
 export const SNAPSHOT: readonly string[] = ["s1", "s2"];
 

@@ -103,10 +103,13 @@ test.each([
   "raft/membership",
   "raft/snapshot",
   "fixed-leader/failover",
+  "multi-paxos/late-messages",
   "multi-paxos/members",
   "multi-paxos/slots",
+  "viewstamped-replication/late-messages",
   "viewstamped-replication/views",
   "zab/epochs",
+  "zab/late-messages",
   "zab/membership",
 ])("the guard mutants of %s are caught", (spec) => {
   const { stdout, status } = spawnSync(process.execPath, [CHECK, "mutants", spec, "--guards"], {

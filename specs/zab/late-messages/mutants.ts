@@ -1,0 +1,4 @@
+import { mutants } from "@quorate/checker";
+import { guardMutants } from "./guards.ts";
+
+export default mutants(guardMutants);
