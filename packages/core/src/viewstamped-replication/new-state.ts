@@ -6,7 +6,7 @@ import type { NodeId } from "../protocol.ts";
 import { acknowledge, withoutWaiting } from "./backup.ts";
 import { andThen, isNormal, unchanged, withTransfer } from "./effects.ts";
 import { becomeNormal, commitTo, holds, withEntries } from "./entries.ts";
-import { groupOf } from "./epochs.ts";
+import { groupOf, reconfigurationIn } from "./epochs.ts";
 import { getState } from "./get-state.ts";
 import type { NewSnapshot, NewState } from "./messages.ts";
 import { follow } from "./roles.ts";
@@ -40,6 +40,8 @@ function hasCommitted({ durable, volatile: { commitNumber } }: VrState, { after,
 function finish(config: Config, state: VrState, opNumber: OpNumber): VrStep {
   const { role } = state.volatile;
   const done = withTransfer(state, null);
+  // The next epoch may have begun, and the lost disk may have acknowledged operations there. So the recovery goes on in that epoch.
+  if (role.type === "recovering" && isLastOfEpoch(done, opNumber)) return unchanged(done);
   switch (role.type) {
     case "changing":
       return beginView(config, done, opNumber);
@@ -54,6 +56,11 @@ function finish(config: Config, state: VrState, opNumber: OpNumber): VrStep {
     case "outside":
       return unchanged(done);
   }
+}
+
+/** Whether this operation ends the present epoch once it is committed. */
+function isLastOfEpoch(state: VrState, opNumber: OpNumber): boolean {
+  return reconfigurationIn(becomeNormal(state, opNumber).durable) !== null;
 }
 
 /** A chunk of a snapshot, in place of operations that the sender has compacted. One that overtakes another has to come again. */

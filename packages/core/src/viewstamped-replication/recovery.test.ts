@@ -1,18 +1,21 @@
-/** Recovery, while messages to the node from before the loss of its disk are still under way. */
+/** Recovery, while messages or nodes still have the state from before the loss of a disk. */
 
 import { expect, test } from "vitest";
 import { Cluster } from "../conformance/cluster.ts";
 import type { Envelope } from "../conformance/cluster.ts";
-import { a, b, broadcast, timeout } from "../conformance/viewstamped-replication-scenario.ts";
+import { a, b, broadcast, request, timeout } from "../conformance/viewstamped-replication-scenario.ts";
 import { nodeId } from "../protocol.ts";
+import type { NodeId } from "../protocol.ts";
 import { viewstampedReplication, vrConfig } from "./index.ts";
 import type { ViewstampedReplication } from "./index.ts";
 
-const c = nodeId("c");
+const [c, d, e] = [nodeId("c"), nodeId("d"), nodeId("e")];
 
-test("an answer from before the loss of a disk does not end the recovery", () => {
-  const nodes = [a, b, c];
-  const members = nodes.map((self) => ({ id: self, config: vrConfig({ self, nodes }) }));
+/** A cluster in which each restart finds an empty disk. */
+function clusterOf(nodes: readonly NodeId[], joining: readonly NodeId[] = []) {
+  const members = [...nodes, ...joining].map((self) => {
+    return { id: self, config: vrConfig({ self, nodes: nodes.includes(self) ? nodes : [] }) };
+  });
   const losingDisks: typeof viewstampedReplication = {
     ...viewstampedReplication,
     start(config, durable) {
@@ -31,6 +34,20 @@ test("an answer from before the loss of a disk does not end the recovery", () =>
     for (const envelope of others) cluster.remove(envelope);
     return others;
   };
+  const deliveredAt = (id: NodeId) => {
+    return cluster.outputs.flatMap(({ node, output }) =>
+      node === id && output.type === "deliver" ? [output.command] : [],
+    );
+  };
+  return { cluster, exchange, deliveredAt };
+}
+
+function among(...nodes: readonly NodeId[]): (envelope: Envelope<ViewstampedReplication>) => boolean {
+  return ({ from, to }) => nodes.includes(from) && nodes.includes(to);
+}
+
+test("an answer from before the loss of a disk does not end the recovery", () => {
+  const { cluster, exchange, deliveredAt } = clusterOf([a, b, c]);
   // c misses the beginning of view 1, and asks for the empty log twice. The first answer is slow.
   cluster.input(a, timeout("silence"));
   exchange(({ to }) => to !== c);
@@ -53,8 +70,49 @@ test("an answer from before the loss of a disk does not end the recovery", () =>
   exchange(() => true);
   cluster.input(b, broadcast("y"));
   exchange(() => true);
-  const delivered = cluster.outputs.flatMap(({ node, output }) => {
-    return node === b && output.type === "deliver" ? [output.command] : [];
-  });
-  expect(delivered).toEqual(["x", "y"]);
+  expect(deliveredAt(b)).toEqual(["x", "y"]);
+});
+
+test("a recovery does not end in an epoch that may be over", () => {
+  const { cluster, exchange, deliveredAt } = clusterOf([a, b, c], [d, e]);
+  // a ends the epoch, which b and c don't learn, and commits x with d.
+  cluster.input(a, timeout("silence"));
+  cluster.settle();
+  cluster.input(a, request({ type: "reconfigure", nodes: [a, d, e] }));
+  exchange(
+    ({ to, message }) =>
+      to === a || to === d || (message.view === 1 && !("commitNumber" in message && message.commitNumber > 0)),
+  );
+  cluster.input(a, broadcast("x"));
+  exchange(among(a, d));
+  expect(deliveredAt(d)).toEqual(["x"]);
+  // a loses its disk. b and c answer it in another view of the old epoch, and then end that epoch too.
+  cluster.crash(a);
+  cluster.input(b, timeout("silence"));
+  exchange(({ message }) => message.type !== "prepareOk");
+  cluster.start(a);
+  exchange(among(a, b, c));
+  for (let beat = 0; beat < 2; beat++) {
+    cluster.input(b, timeout("heartbeat"));
+    exchange(among(a, b, c, e));
+  }
+  // a and e must not go on without d.
+  for (let view = 0; view < 3; view++) {
+    cluster.input(e, timeout("silence"));
+    exchange(among(a, e));
+    cluster.input(e, broadcast("w"));
+    exchange(among(a, e));
+  }
+  expect(deliveredAt(e)).toEqual([]);
+  // With d they do, and a recovers.
+  cluster.input(e, timeout("silence"));
+  cluster.settle();
+  cluster.input(d, broadcast("y"));
+  cluster.settle();
+  expect(deliveredAt(e)).toEqual(["x", "y"]);
+  cluster.input(a, timeout("heartbeat"));
+  cluster.settle();
+  cluster.input(a, timeout("heartbeat"));
+  cluster.settle();
+  expect(deliveredAt(a)).toEqual(["x", "x", "y"]);
 });
