@@ -116,3 +116,38 @@ test("a recovery does not end in an epoch that may be over", () => {
   cluster.settle();
   expect(deliveredAt(a)).toEqual(["x", "x", "y"]);
 });
+
+test.each(["first", "last"])(
+  "a response that comes %s does not count if its sender has lost its disk since",
+  (place) => {
+    const { cluster, exchange, deliveredAt } = clusterOf([a, b, c, d, e]);
+    // c calls for view 2, but its message to b is slow. It loses its disk, and only d answers.
+    cluster.input(a, timeout("silence"));
+    cluster.settle();
+    cluster.input(c, timeout("silence"));
+    const slow = exchange(() => false).filter(({ to }) => to === b);
+    cluster.crash(c);
+    cluster.start(c);
+    const response = exchange(({ to }) => to === d).filter(({ to }) => to === c);
+    // d loses its disk too, and with it the number of c's disk.
+    cluster.crash(d);
+    cluster.start(d);
+    exchange(among(a, b, d, e));
+    if (place === "first") for (const envelope of response) cluster.deliver(envelope);
+    cluster.input(c, timeout("heartbeat"));
+    exchange(among(a, c, e));
+    if (place === "last") for (const envelope of response) cluster.deliver(envelope);
+    exchange(among(a, c, e));
+    // c must not help to commit x, since b and d begin view 2 with its slow message.
+    cluster.input(a, broadcast("x"));
+    exchange((envelope) => among(a, c, e)(envelope) && envelope.message.type !== "commit");
+    for (const envelope of slow) cluster.deliver(envelope);
+    cluster.input(b, timeout("heartbeat"));
+    exchange(among(b, d));
+    cluster.input(b, broadcast("y"));
+    exchange(among(b, d, e));
+    cluster.input(b, timeout("heartbeat"));
+    exchange(among(b, d, e));
+    expect([a, b].map(deliveredAt)).toEqual([[], ["y"]]);
+  },
+);

@@ -21,7 +21,7 @@ export function recover(config: Config, state: VrState): VrStep {
   return { state, effects: othersOf(config).map((node) => send(config, state, node, { type: "recovery", disk })) };
 }
 
-function diskOf({ nodes }: Config, { disks }: Durable, node: NodeId): number {
+function diskOf({ nodes }: Config, { disks }: Pick<Durable, "disks">, node: NodeId): number {
   return disks[nodes.indexOf(node)] ?? 0;
 }
 
@@ -48,12 +48,16 @@ export function onRecovery(config: Config, state: VrState, from: NodeId, { disk 
 /**
  * Waits for a majority, and for the primary of the latest view that any of them is in. Any view that this node has entered before is
  * known to one of a majority, or its messages about it are not valid any more.
+ *
+ * A response does not count if another one shows that its sender has lost its disk since, and with it the number of this node's disk.
  */
 export function onRecoveryResponse(config: Config, state: VrState, from: NodeId, message: RecoveryResponse): VrStep {
   const { durable, volatile } = state;
   const { role } = volatile;
   if (role.type !== "recovering" || message.disk !== diskOf(config, durable, config.self)) return unchanged(state);
-  const others = role.responses.filter(({ node }) => node !== from);
+  const named = (node: NodeId): number => diskOf(config, message, node);
+  if (named(from) < diskOf(config, durable, from)) return unchanged(state);
+  const others = role.responses.filter(({ node }) => node !== from && named(node) <= diskOf(config, durable, node));
   const responses = [...others, { node: from, view: message.view }].sort((a, b) => (a.node < b.node ? -1 : 1));
   const known = withRole(withDisks(state, message.disks), { ...role, responses });
   const latest = responses.reduce((most, { view }) => Math.max(most, view), durable.view);
