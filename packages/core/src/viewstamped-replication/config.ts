@@ -28,9 +28,9 @@ export type VrOptions = FlowOptions & {
   /** After this many heartbeats without answers from a majority, a primary gives up. Default: 10. */
   readonly silentHeartbeats?: number;
   /**
-   * The number of this node's disk: 0 for its first one, and a higher one each time that the disk is lost. It matters only for an
-   * empty disk: if it is not the first, the node recovers its state from the others before it takes part in anything. That needs
-   * more than half of all nodes besides this one.
+   * The number of this node's disk: 0 for its first one, and a higher one each time that the disk is lost. If an empty disk is not
+   * the first, the node recovers its state from the others before it takes part in anything. That needs more than half of all nodes
+   * besides this one. Give the number at each later start too: it is only stored while the node is a member.
    */
   readonly disk?: number;
 };
