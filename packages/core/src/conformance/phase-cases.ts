@@ -3,11 +3,12 @@
 import fc from "fast-check";
 import type { ReportLoss, Rounds } from "../equivalence/index.ts";
 import type { FixedLeader } from "../fixed-leader/index.ts";
+import { lastIndex } from "../log/index.ts";
 import { multiPaxosConfig } from "../multi-paxos/index.ts";
 import type { MultiPaxos } from "../multi-paxos/index.ts";
 import type { Paxos } from "../paxos/index.ts";
 import { nodeId } from "../protocol.ts";
-import type { NodeId, Signature } from "../protocol.ts";
+import type { NodeId, Signature, State } from "../protocol.ts";
 import { raftConfig } from "../raft/index.ts";
 import type { Raft } from "../raft/index.ts";
 import type { RequestBeyond } from "../total-order/index.ts";
@@ -22,7 +23,8 @@ import { multiPaxosOrder } from "./multi-paxos-order.ts";
 import { paxosMembers } from "./paxos.ts";
 import { raftOrder } from "./raft-simulation.ts";
 import { paxosRoundsOrder } from "./rounds-order.ts";
-import type { Case, OrderSubject } from "./total-order/subject.ts";
+import type { PhaseCase } from "./total-order/phases-ending.ts";
+import type { OrderSubject } from "./total-order/subject.ts";
 import { vrOrder } from "./viewstamped-replication-order.ts";
 import { zabOrder } from "./zab-order.ts";
 
@@ -40,7 +42,7 @@ function changing<S extends Signature, O>(
   options: fc.Arbitrary<O>,
   configOf: (options: O & { readonly self: NodeId; readonly nodes: readonly NodeId[] }) => S["config"],
   change: (voters: readonly NodeId[], learners: readonly NodeId[]) => RequestBeyond<S>,
-): fc.Arbitrary<Case<S>> {
+): fc.Arbitrary<PhaseCase<S>> {
   const ownRequests: OrderSubject<S>["ownRequests"] = (nodes) => {
     const arbitrary = fc
       .tuple(
@@ -55,31 +57,78 @@ function changing<S extends Signature, O>(
       );
     return [...subject.ownRequests(nodes), { arbitrary, weight: 8 }];
   };
+  const followersOf = (leader: State<S>) => subject.view.matches(leader).map(({ node }) => node);
   return fc.tuple(names, fc.constantFrom(0, 0, 0, 2), options).map(([all, joining, chosen]) => {
     const first = all.slice(joining);
     const members = all.map((self) => ({
       id: self,
       config: configOf({ ...chosen, self, nodes: first.includes(self) ? first : [] }),
     }));
-    return { subject: { ...subject, ownRequests }, members };
+    return { subject: { ...subject, ownRequests }, members, followersOf };
   });
 }
 
-export const vrCases: fc.Arbitrary<Case<ViewstampedReplication>> = changing(
+export const vrCases: fc.Arbitrary<PhaseCase<ViewstampedReplication>> = changing(
   vrOrder,
   fc.record({ ...limits, polls: flag, partsInflightMax: few }, OPTIONAL),
   vrConfig,
   (nodes) => ({ type: "reconfigure" as const, nodes }),
 );
 
-export const multiPaxosCases: fc.Arbitrary<Case<MultiPaxos>> = changing(
+/** The same, while one node loses disks. All groups have at least three nodes, since it could not recover in smaller ones. */
+export const vrLostDiskCases: fc.Arbitrary<PhaseCase<ViewstampedReplication>> = vrCases
+  .filter(({ members }) => members.some(({ config }) => config.nodes.length >= 3))
+  .chain((of) => fc.constantFrom(...of.members).map(({ id }) => ({ ...of, subject: losingDisks(of.subject, id) })));
+
+/** Most restarts of `node` find an empty disk. That depends on the disk alone, so that a lost one does not return. */
+function losingDisks(
+  subject: OrderSubject<ViewstampedReplication>,
+  node: NodeId,
+): OrderSubject<ViewstampedReplication> {
+  const { protocol, view } = subject;
+  let disk = 0;
+  const withDisk = (config: ViewstampedReplication["config"]) => (config.self === node ? { ...config, disk } : config);
+  return {
+    ...subject,
+    protocol: {
+      ...protocol,
+      start(config, durable) {
+        const isLost = config.self === node && (durable.view + lastIndex(durable.log)) % 3 > 0;
+        if (isLost) disk++;
+        return protocol.start(withDisk(config), isLost ? protocol.initial(withDisk(config)) : durable);
+      },
+      step: (config, state, input) => protocol.step(withDisk(config), state, input),
+    },
+    ownRequests: (nodes) =>
+      subject.ownRequests(nodes).map(({ arbitrary, weight }) => {
+        return {
+          arbitrary: arbitrary.filter((asked) => asked.type !== "reconfigure" || asked.nodes.length >= 3),
+          weight,
+        };
+      }),
+    // The properties of logs don't hold while an operation is missing on a lost disk.
+    view: { ...view, matches: () => [] },
+    watch() {
+      let committed = 0;
+      disk = 0;
+      return {
+        commitIndex: () => committed,
+        onStep(_config, _before, _input, { state }) {
+          committed = Math.max(committed, state.volatile.commitNumber);
+        },
+      };
+    },
+  };
+}
+
+export const multiPaxosCases: fc.Arbitrary<PhaseCase<MultiPaxos>> = changing(
   multiPaxosOrder,
   fc.record({ ...limits, polls: flag }, OPTIONAL),
   multiPaxosConfig,
   (nodes, learners) => ({ type: "reconfigure" as const, nodes, learners }),
 );
 
-export const zabCases: fc.Arbitrary<Case<Zab>> = changing(
+export const zabCases: fc.Arbitrary<PhaseCase<Zab>> = changing(
   zabOrder,
   fc.record({ ...limits, sendsPings: flag, repeatsEpoch: flag }, OPTIONAL),
   zabConfig,
@@ -89,14 +138,14 @@ export const zabCases: fc.Arbitrary<Case<Zab>> = changing(
 const CHECKED = { checkQuorum: { electionTicks: 3 } };
 const LEASED = { ...CHECKED, reads: { type: "lease", leaseTicks: 2, driftTicks: 0 } } as const;
 
-export const raftCases: fc.Arbitrary<Case<Raft>> = changing(
+export const raftCases: fc.Arbitrary<PhaseCase<Raft>> = changing(
   raftOrder,
   fc.record({ ...limits, preVote: flag, clock: fc.constantFrom({}, {}, CHECKED, LEASED) }, OPTIONAL),
   ({ nodes, clock, ...options }) => raftConfig({ ...options, ...clock, voters: nodes }),
   (voters, learners) => ({ type: "changeMembership" as const, voters, learners }),
 );
 
-export const fixedLeaderCases: fc.Arbitrary<Case<FixedLeader>> = fc
+export const fixedLeaderCases: fc.Arbitrary<PhaseCase<FixedLeader>> = fc
   .tuple(names, fc.record({ ...limits, sendsPings: flag }, OPTIONAL))
   .map(([all, options]) => ({ subject: fixedLeaderOrder, members: fixedLeaderMembers(all, options) }));
 
@@ -113,7 +162,7 @@ const roundsOptions = fc.record(
   { requiredKeys: ["silentHeartbeats", "goneAfterHeartbeats"] },
 );
 
-export const paxosRoundsCases: fc.Arbitrary<Case<Rounds<Paxos, ReportLoss>>> = fc
+export const paxosRoundsCases: fc.Arbitrary<PhaseCase<Rounds<Paxos, ReportLoss>>> = fc
   .tuple(names, roundsOptions, fc.constantFrom({}, { hasShortVotes: true } as const))
   .map(([all, options, votes]) => ({
     subject: paxosRoundsOrder,

@@ -7,13 +7,22 @@ import { env } from "node:process";
 import { expect, test } from "vitest";
 import { truncateAfter } from "../log/index.ts";
 import { zab } from "../zab/index.ts";
-import { fixedLeaderCases, multiPaxosCases, paxosRoundsCases, raftCases, vrCases, zabCases } from "./phase-cases.ts";
+import {
+  fixedLeaderCases,
+  multiPaxosCases,
+  paxosRoundsCases,
+  raftCases,
+  vrCases,
+  vrLostDiskCases,
+  zabCases,
+} from "./phase-cases.ts";
 import { triesIn } from "./random-runs.ts";
 import type { Tries } from "./random-runs.ts";
 import { demandInPhases } from "./total-order/phases.ts";
 
 const protocols: readonly (readonly [string, number, (tries: Tries) => number])[] = [
-  ["Viewstamped Replication", 150, (tries) => demandInPhases(vrCases, tries)],
+  ["Viewstamped Replication", 120, (tries) => demandInPhases(vrCases, tries)],
+  ["Viewstamped Replication with lost disks", 30, (tries) => demandInPhases(vrLostDiskCases, tries)],
   ["Multi-Paxos", 80, (tries) => demandInPhases(multiPaxosCases, tries)],
   ["Zab", 80, (tries) => demandInPhases(zabCases, tries)],
   ["Raft", 30, (tries) => demandInPhases(raftCases, tries)],
@@ -21,7 +30,7 @@ const protocols: readonly (readonly [string, number, (tries: Tries) => number])[
   ["Paxos in rounds", 30, (tries) => demandInPhases(paxosRoundsCases, tries)],
 ];
 
-test.each(protocols)("%s keeps the properties, in runs that deliver commands", (_name, runs, demand) => {
+test.each(protocols)("%s keeps the properties, and delivers once the faults end", (_name, runs, demand) => {
   demand(triesIn(env, runs));
   expect(demand({ runs: 10, seed: 1 })).toBeGreaterThan(10);
 });
@@ -38,4 +47,16 @@ test("a node that drops committed entries is found, with the seed of that run", 
   };
   const faulty = zabCases.map((of) => ({ ...of, subject: { ...of.subject, protocol: { ...zab, step } } }));
   expect(() => demandInPhases(faulty, { runs: 20, seed: 1 })).toThrow(/committedStays does not hold.* Seed \d+/);
+});
+
+test("a member that never catches up is found, though the others deliver", () => {
+  const faulty = vrCases.map((of) => {
+    const { protocol } = of.subject;
+    const step: typeof protocol.step = (config, state, input) => {
+      const isDropped = config.self === "a" && input.type === "receive" && input.message.type === "newSnapshot";
+      return isDropped ? { state, effects: [] } : protocol.step(config, state, input);
+    };
+    return { ...of, subject: { ...of.subject, protocol: { ...protocol, step } } };
+  });
+  expect(() => demandInPhases(faulty, { runs: 20, seed: 1 })).toThrow(/progress does not hold.* Seed \d+/);
 });

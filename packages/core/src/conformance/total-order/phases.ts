@@ -1,7 +1,7 @@
 /**
  * Random runs in phases. In each phase some nodes elect a leader, which gets requests, and often reaches the others with only a few
  * messages. So logs differ, replaced leaders go on, and nodes stay in the middle of an exchange for long. The runs of `runs.ts` rarely
- * get there: their messages soon arrive or are lost.
+ * get there: their messages soon arrive or are lost. After the last phase all faults stop: see `phases-ending.ts`.
  */
 
 import fc from "fast-check";
@@ -12,7 +12,9 @@ import type { Tries } from "../random-runs.ts";
 import { arbitraryWhich, choose } from "../schedule.ts";
 import { keepsCommitted } from "./committed.ts";
 import type { Asked } from "./events.ts";
-import { Simulation } from "./simulation.ts";
+import { Ending, nextRandom } from "./phases-ending.ts";
+import type { PhaseCase } from "./phases-ending.ts";
+import type { Simulation } from "./simulation.ts";
 import type { Case, OrderSubject, TimerUse } from "./subject.ts";
 
 type Phase<S extends Signature> = {
@@ -55,11 +57,11 @@ const ALLOWED = { side: [0, 0, 0, 0, 1, Infinity], others: [0, 1, 1, 1, 2, Infin
 /**
  * Each run has a seed of its own, so that a failure can be repeated without the runs before it.
  *
- * @returns the number of commands that all runs have delivered
+ * @returns the number of commands that all runs have delivered before their endings
  * @throws Error with that seed, the property that does not hold, and a few phases that show it
  */
 export function demandInPhases<S extends Signature>(
-  cases: fc.Arbitrary<Case<S>>,
+  cases: fc.Arbitrary<PhaseCase<S>>,
   { runs, seed: given }: Tries,
 ): number {
   const plans = fc.noBias(cases.chain((of) => arbitraryPhases(of).map((phases) => ({ of, phases }))));
@@ -68,7 +70,7 @@ export function demandInPhases<S extends Signature>(
   for (let seed = first; seed < first + runs; seed++) {
     for (const { of, phases } of fc.sample(plans, { seed, numRuns: 1 })) {
       try {
-        ordered += runPhases(of, phases).ordered;
+        ordered += runPhases(of, phases);
       } catch {
         throw shortFailure(phases, (some) => runPhases(of, some), seed);
       }
@@ -110,11 +112,17 @@ function arbitraryPhases<S extends Signature>({ subject, members }: Case<S>): fc
 }
 
 /** @throws Error that begins with the name of a property, if one does not hold */
-function runPhases<S extends Signature>(of: Case<S>, phases: readonly Phase<S>[]): Simulation<S> {
-  const simulation = new Simulation(of);
+function runPhases<S extends Signature>(of: PhaseCase<S>, phases: readonly Phase<S>[]): number {
+  const ending = new Ending(of);
+  const { simulation } = ending;
   const delayed = new Map<NodeId, readonly Envelope<S>[]>();
   for (const phase of phases) new PhaseRun(of.subject, simulation, delayed, phase).run();
-  return simulation;
+  const { ordered } = simulation;
+  // In one of four runs the delayed messages arrive now. Otherwise they are lost.
+  const late = (phases.at(-1)?.seed ?? 0) % 4 === 0 ? [...delayed.values()].flat() : [];
+  for (const envelope of late) simulation.cluster.deliver(envelope);
+  ending.demandProgress();
+  return ordered;
 }
 
 class PhaseRun<S extends Signature> {
@@ -273,9 +281,8 @@ class PhaseRun<S extends Signature> {
     return choose(items, this.#next());
   }
 
-  /** The generator of Park and Miller. */
   #next(): number {
-    this.#random = (this.#random * 48_271) % 2_147_483_647;
+    this.#random = nextRandom(this.#random);
     return this.#random;
   }
 }
