@@ -21,12 +21,15 @@ export function demandOfStep(config: RaftConfig, before: RaftState, input: RaftI
   leaderGivenUp(config, before, input, step);
   chunksBelong(step);
   allToldThatIsHeld(step);
-  questionsChangeNothing(before, input, step);
+  questionsChangeNothing(config, before, input, step);
   answersCount(config, before, input, step);
   leadsByVotes(config, step);
 }
 
-/** A candidate counts each vote once. A leader is a voter, except until its removal is committed: section 4.2.2. */
+/**
+ * A candidate counts each vote once. A leader is a voter, except until its removal is committed (section 4.2.2), or a learner until its
+ * first commit.
+ */
 function leadsByVotes(config: RaftConfig, { state }: RaftStep): void {
   const { role, configurations, commitIndex } = state.volatile;
   if (role.type === "candidate" || role.type === "preCandidate") {
@@ -34,7 +37,8 @@ function leadsByVotes(config: RaftConfig, { state }: RaftStep): void {
     demand(isOnce, "leadsByVotes", `a ${role.type} counts the votes of ${role.granted.join(" ")}`);
   }
   if (role.type !== "leader" || (configurations.at(-1)?.index ?? 0) > commitIndex) return;
-  const { voters, outgoing } = currentConfiguration(config, state);
+  const { voters, outgoing, learners } = currentConfiguration(config, state);
+  if (learners.includes(config.self) && termAt(state.durable, commitIndex) < state.durable.term) return;
   const isVoter = [...voters, ...outgoing].includes(config.self);
   demand(isVoter, "leadsByVotes", `${config.self} leads, but is not one of the voters ${voters.join(" ")}`);
 }
@@ -87,10 +91,12 @@ function allToldThatIsHeld({ state, effects }: RaftStep): void {
   }
 }
 
-/** A node that is asked for its prevote changes nothing: section 9.6. */
-function questionsChangeNothing(before: RaftState, input: RaftInput, { state }: RaftStep): void {
+/** A node that is asked for its prevote changes nothing: section 9.6. Only a learner may ask for prevotes in turn. */
+function questionsChangeNothing(config: RaftConfig, before: RaftState, input: RaftInput, { state }: RaftStep): void {
   if (input.type !== "receive" || input.message.type !== "preVote") return;
-  demand(state === before, "questionsChangeNothing", "a request for a prevote changes a node");
+  const isLearner = currentConfiguration(config, before).learners.includes(config.self);
+  const asksInTurn = isLearner && state.volatile.role.type === "preCandidate" && state.durable === before.durable;
+  demand(state === before || asksInTurn, "questionsChangeNothing", "a request for a prevote changes a node");
 }
 
 /** A chunk, and what is said along with it, are of the snapshot that the follower is being sent, and not of a newer one. */

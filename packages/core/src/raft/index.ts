@@ -19,6 +19,7 @@ import { onRequestVote, onRequestVoteReply } from "./election.ts";
 import { onElectionTimeout } from "./election-timer.ts";
 import { onHeartbeatTimeout } from "./heartbeat.ts";
 import { contradictsCommitted as snapshotContradicts, onInstallSnapshot } from "./install-snapshot.ts";
+import { campaignIfNeeded } from "./learner-campaign.ts";
 import { onChangeMembership } from "./membership.ts";
 import type { RaftMessage } from "./messages.ts";
 import { onPersisted } from "./persisted.ts";
@@ -132,11 +133,11 @@ function isDisruptive(config: RaftConfig, state: RaftState, message: RaftMessage
 function onMessage(config: RaftConfig, state: RaftState, from: NodeId, message: RaftMessage): RaftStep {
   switch (message.type) {
     case "requestVote":
-      return onRequestVote(config, state, from, message);
+      return andThen(onRequestVote(config, state, from, message), (next) => campaignIfNeeded(config, next, message));
     case "requestVoteReply":
       return onRequestVoteReply(config, state, from, message);
     case "preVote":
-      return onPreVote(config, state, from, message);
+      return andThen(onPreVote(config, state, from, message), (next) => campaignIfNeeded(config, next, message));
     case "preVoteReply":
       return onPreVoteReply(config, state, from, message);
     case "appendEntries":

@@ -47,7 +47,7 @@ function grant(config: RaftConfig, state: RaftState, to: NodeId, { term }: PreVo
  * Whether this node has a leader and refuses to elect another: with ticks, if the leader has sent anything within the shortest
  * time of an election; otherwise, until this node's election timer fires.
  */
-function hasLeader(config: RaftConfig, state: RaftState): boolean {
+export function hasLeader(config: RaftConfig, state: RaftState): boolean {
   const { role } = state.volatile;
   if (role.type === "leader") return true;
   if (config.checkQuorum !== null) return hasRecentLeader(config, state);
