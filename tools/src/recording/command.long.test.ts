@@ -74,6 +74,7 @@ test("10 if a node's step differs from core's, 12 if it breaks the contract", as
   ]);
   expect(code.code).toBe(10);
   expect(code.stdout).toContain(`state: node n2, ${made(1).file(n2)} line ${digest}, step 2: the digest of the state`);
+  expect(code.stdout).toContain("If the nodes ran another version");
   expect(shell.code).toBe(12);
   expect(JSON.parse(shell.stdout)).toMatchObject({
     verdict: "violated",

@@ -95,6 +95,7 @@ function exitCodeOf({ verdict, deviation }: RecordingResult): ExitCode {
 }
 
 const NODES_MISSING = "There are no errors in these recordings; those of other nodes are missing or empty.";
+const OTHER_VERSION = "If the nodes ran another version, check their recordings with that one: its steps may differ.";
 const NO_MESSAGE_FOUND =
   "Incomplete: no message between these nodes is in its sender's recording. Name all files of one run.";
 
@@ -112,6 +113,7 @@ function report(console: Console, protocol: string, result: RecordingResult): vo
   for (const line of noteLines(result)) console.report(`  ${line}`);
   if (deviation !== null) {
     console.report(colors.red(`  ${deviation.rule}: ${deviation.message}`));
+    if (deviation.kind === "code") console.report(`  ${OTHER_VERSION}`);
     return;
   }
   console.report(`  held: ${properties.join(", ")}`);
