@@ -23,7 +23,7 @@ type Life<S extends Signature> = {
 /**
  * The nodes after `occurrences`. The messages that each occurrence caused were delivered, in the order of sending, before the
  * next one, and all writes were on disk at once. Observers don't see these events. The nodes reach this state in their first
- * step, and would do so again after a crash, so the model must not have crashes.
+ * step, and would do so again after a crash, so the model must not have crashes. A cluster's `prefix` has neither limit.
  *
  * @param isLate selects the messages that are still in flight in the end, whatever was sent after them; none by default
  */

@@ -1,4 +1,4 @@
-/** The events before the search. Each prefix leaves three nodes, and messages in flight that later events have overtaken. */
+/** The events before the search. Each prefix leaves a node behind, or messages in flight that later events have overtaken. */
 
 import type { PrefixStep } from "@quorate/checker";
 import { nodeId } from "@quorate/core";
@@ -11,9 +11,11 @@ type Steps = readonly PrefixStep<ViewstampedReplication>[];
 
 export type Prefix = {
   readonly nodes: number;
+  /** So many of them are not in the first group. */
+  readonly joining: number;
   /** The node that has to catch up. */
   readonly behind: string;
-  /** Whether it loses its disk in each crash. */
+  /** Whether a node loses its disk in each crash. */
   readonly losesDisk: boolean;
   readonly steps: Steps;
 };
@@ -114,6 +116,47 @@ const lostEpoch: Steps = [
   { node: "n1", timeout: "heartbeat" },
 ];
 
+const endedEpoch: Steps = [
+  // n1 ends the epoch, which n2 and n3 don't learn, and commits x with n4.
+  ...view1,
+  reconfigure("n1", ["n1", "n4", "n5"]),
+  { deliver: allBut("prepareOk") },
+  { deliver: ({ to }) => to === "n1" || to === "n4" },
+  broadcast("n1", "x"),
+  { deliver: among("n1", "n4") },
+  { lose: "all" },
+  // n1 loses its disk. n2 and n3 answer it in another view of the old epoch, and then end that epoch too.
+  { node: "n2", timeout: "silence" },
+  { deliver: among("n2", "n3"), until: ofType("prepareOk") },
+  { restart: "n1" },
+  { deliver: allBut("prepareOk") },
+  { deliver: among("n1", "n2", "n3", "n5") },
+  // n5 goes on alone, until the next view is the one that n1 has led.
+  { node: "n5", timeout: "silence" },
+  { node: "n5", timeout: "silence" },
+  { lose: "all" },
+  { stop: "n2" },
+  { stop: "n3" },
+];
+
+const twoRecoveries: Steps = [
+  // n3 calls for view 2, and loses its disk. Its calls are late, and so is the answer of n4.
+  ...view1,
+  { node: "n3", timeout: "silence" },
+  { lose: ({ to }) => to === "n1" || to === "n5" },
+  { restart: "n3" },
+  { deliver: ({ to, message }) => to === "n4" && message.type === "recovery" },
+  // n4 loses its disk too, and with it the number of n3's disk.
+  { restart: "n4" },
+  { deliver: among("n1", "n2", "n4", "n5") },
+  // n1 and n5 answer n3, and need it to commit x.
+  { deliver: ({ to }) => to === "n1" || to === "n5" },
+  broadcast("n1", "x"),
+  { deliver: among("n1", "n5") },
+  { lose: ({ to, message }) => message.type === "prepare" || (to === "n3" && message.type === "recovery") },
+  { stop: "n5" },
+];
+
 /** n1 is asked for a second group before the first one is committed. Its messages to n3 are late. */
 const twoChanges: Steps = [
   ...view1,
@@ -164,7 +207,7 @@ const view4: Steps = [
 
 const sameGroup = reconfigure("n1", names(3));
 const heartbeat: Steps = [{ node: "n1", timeout: "heartbeat" }, { lose: ({ to }) => to === "n2" }];
-const usual = { nodes: 3, behind: "n3", losesDisk: false };
+const usual = { nodes: 3, joining: 0, behind: "n3", losesDisk: false };
 
 export const PREFIXES = {
   "replaced primary": { ...usual, nodes: 5, behind: "n1", steps: replacedPrimary },
@@ -172,6 +215,8 @@ export const PREFIXES = {
   "lost disk": { ...usual, losesDisk: true, steps: lostDisk },
   "lost disk and epoch": { ...usual, behind: "n2", losesDisk: true, steps: lostEpoch },
   "two lost disks": { ...usual, losesDisk: true, steps: twoLostDisks },
+  "ended epoch": { nodes: 5, joining: 2, behind: "n5", losesDisk: true, steps: endedEpoch },
+  "two recoveries": { ...usual, nodes: 5, losesDisk: true, steps: twoRecoveries },
   "two snapshots": { ...usual, steps: twoSnapshots([]) },
   "two snapshots and epoch": { ...usual, steps: twoSnapshots([sameGroup]) },
   "longer log": { ...usual, steps: [...acknowledged(broadcast("n1", "y")), ...view4, ...heartbeat] },

@@ -31,6 +31,8 @@ export default spec({
       "lost disk",
       "lost disk and epoch",
       "two lost disks",
+      "ended epoch",
+      "two recoveries",
       "two snapshots",
       "two snapshots and epoch",
       "longer log",
@@ -42,8 +44,8 @@ export default spec({
     crashes: integer("crashes of the node that catches up, at most", { min: 0, max: 2, default: 0 }),
   },
   build: (given) => {
-    const { nodes: count, behind, losesDisk, steps } = PREFIXES[given.prefix];
-    const nodes = nodesOf(names(count), { entriesPerMessageMax: 1, chunksInflightMax: 2 });
+    const { nodes: count, joining, behind, losesDisk, steps } = PREFIXES[given.prefix];
+    const nodes = nodesOf(names(count), { entriesPerMessageMax: 1, chunksInflightMax: 2 }, names(count - joining));
     return cluster<ViewstampedReplication, Histories>({
       nodes: losesDisk ? withoutDisks(nodes) : nodes,
       prefix: steps,

@@ -17,10 +17,13 @@ export function names(count: number): readonly NodeId[] {
   return Array.from({ length: count }, (_, index) => nodeId(`n${index + 1}`));
 }
 
-/** The nodes of a new cluster by name. */
-export function nodesOf(nodes: readonly NodeId[], options: Options = {}): Nodes {
+/** The nodes of a new cluster by name. Those that are not among the `first` ones join later. */
+export function nodesOf(nodes: readonly NodeId[], options: Options = {}, first: readonly NodeId[] = nodes): Nodes {
   return Object.fromEntries(
-    nodes.map((self) => [self, { protocol: viewstampedReplication, config: vrConfig({ self, nodes, ...options }) }]),
+    nodes.map((self) => {
+      const config = vrConfig({ self, nodes: first.includes(self) ? first : [], ...options });
+      return [self, { protocol: viewstampedReplication, config }];
+    }),
   );
 }
 
