@@ -56,7 +56,7 @@ export const guardMutants: readonly Mutant[] = guards([
     about: "A snapshot replaces a longer log, which the node has acknowledged.",
     source: "Liskov and Cowling 2012, section 5.2",
     file: newState,
-    find: `  if (holds(state.durable, index, indexView)) return andThen(commitTo(withTransfer(state, after), index), more);\n`,
+    find: `  if (holds(state.durable, index, indexView)) return andThen(commitDurably(withTransfer(state, after), index), more);\n`,
     replace: "",
     parameters: { prefix: "longer log" },
     property: "committedIsDurable",

@@ -3,7 +3,7 @@
 import { append, lastIndex } from "../log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import { andThen, isNormal, primaryOf, send, unchanged, withRole, withTransfer } from "./effects.ts";
-import { becomeNormal, commitTo, holds, withCommitNumber } from "./entries.ts";
+import { becomeNormal, commitDurably, commitTo, holds, withCommitNumber } from "./entries.ts";
 import { getState } from "./get-state.ts";
 import type { Commit, Prepare, StartView } from "./messages.ts";
 import type { Config, VrState, VrStep } from "./types.ts";
@@ -33,7 +33,7 @@ export function onStartView(config: Config, state: VrState, from: NodeId, messag
   // The primary may lack the further committed operations, see `hasCommitted`.
   if (opNumber < state.volatile.commitNumber) return getState(config, state, from);
   if (!holds(state.durable, opNumber, opView)) return getState(config, state, from);
-  return andThen(commitTo(becomeNormal(state, opNumber), Math.min(commitNumber, opNumber)), (next) =>
+  return andThen(commitDurably(becomeNormal(state, opNumber), Math.min(commitNumber, opNumber)), (next) =>
     acknowledge(config, next, 0),
   );
 }

@@ -58,6 +58,15 @@ export function withCommitNumber(state: VrState): VrState {
   return durable.commitNumber === commitNumber ? state : { ...state, durable: { ...durable, commitNumber } };
 }
 
+/**
+ * As `commitTo`, in a view change or a state transfer. The sender may have `index` from a later epoch, so a view above this node's may lack
+ * these operations. The number is written, or that view's primary could replace them after a restart.
+ */
+export function commitDurably(state: VrState, index: OpNumber): VrStep {
+  const step = commitTo(state, index);
+  return step.state === state ? step : { ...step, state: withCommitNumber(step.state) };
+}
+
 /** This node has the log of its primary, so its own log counts as one of this view from now on. */
 export function becomeNormal(state: VrState, opNumber: OpNumber): VrState {
   const { durable, volatile } = withCommitNumber(state);

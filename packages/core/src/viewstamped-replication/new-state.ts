@@ -5,7 +5,7 @@ import { allChunks, chunkCount, emptyLog, NO_CHUNKS, withChunks } from "../log/i
 import type { NodeId } from "../protocol.ts";
 import { acknowledge, withoutWaiting } from "./backup.ts";
 import { andThen, isNormal, unchanged, withTransfer } from "./effects.ts";
-import { becomeNormal, commitTo, holds, withEntries } from "./entries.ts";
+import { becomeNormal, commitDurably, holds, withEntries } from "./entries.ts";
 import { groupOf, reconfigurationIn } from "./epochs.ts";
 import { getState } from "./get-state.ts";
 import type { NewSnapshot, NewState } from "./messages.ts";
@@ -22,7 +22,7 @@ export function onNewState(config: Config, state: VrState, from: NodeId, message
   const agreed = after + entries.length;
   const durable = withEntries(state.durable, after, entries);
   const taken = withTransfer({ ...state, durable }, { from, agreed, incoming: null });
-  return andThen(commitTo(taken, Math.min(commitNumber, agreed)), (next) => {
+  return andThen(commitDurably(taken, Math.min(commitNumber, agreed)), (next) => {
     return agreed < opNumber ? getState(config, next, from) : finish(config, next, agreed);
   });
 }
@@ -71,7 +71,7 @@ export function onNewSnapshot(config: Config, state: VrState, from: NodeId, mess
   const after: Transfer = { from, agreed: index, incoming: null };
   const more = (next: VrState): VrStep => getState(config, next, from);
   // The own log may have later operations that were acknowledged, so it is kept.
-  if (holds(state.durable, index, indexView)) return andThen(commitTo(withTransfer(state, after), index), more);
+  if (holds(state.durable, index, indexView)) return andThen(commitDurably(withTransfer(state, after), index), more);
   const earlier = transfer.incoming?.index === index ? transfer.incoming : NO_CHUNKS;
   if (chunk !== chunkCount(earlier)) return unchanged(state);
   const received = withChunks(earlier, [data]);

@@ -16,8 +16,8 @@ import {
   disk,
   doViewChange,
   from,
-  GROUP,
   getState,
+  GROUP,
   message,
   newState,
   outputs,
@@ -119,6 +119,22 @@ describe("a view change", () => {
     const asked = after(config, changing, from(b, 2, startView(3, 1)));
     expect(asked.state.durable.lastNormal).toBe(1);
     expect(sent(asked.effects)).toEqual([[b, message(2, getState(0))]]);
+  });
+
+  test.each([
+    ["its start", [startView(1, 1, 1)]],
+    ["a part of the log", [startView(9, 1), newState(0, log.slice(0, 1), 1, 9)]],
+    [
+      "a snapshot",
+      [
+        startView(9, 1),
+        { type: "newSnapshot", index: 1, indexView: 1, group: GROUP, chunk: 0, count: 1, data: "s", isLast: true },
+      ],
+    ],
+  ] as const)("writes the commit-number that comes with %s", (_, bodies) => {
+    const config = configOf(c);
+    const changing = started(config, { ...disk(1, log), view: 2 });
+    expect(after(config, changing, ...bodies.map((body) => from(b, 2, body))).state.durable.commitNumber).toBe(1);
   });
 
   test("does not end at a backup that has committed more than the primary has", () => {
