@@ -27,6 +27,7 @@ import {
   diskSizeOf,
   isCrowdedFor,
   isSwept,
+  membersIn,
   membersOf,
   pagesOf,
   pilesUp,
@@ -370,7 +371,12 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   get committedMembers(): readonly Member[] {
     const { runnable } = this.#options;
     const { durable } = this.#shell.state;
-    return this.#committedMembers.of(this.store, this.applied, this.#view.commitIndex, (after, through) =>
+    // A received snapshot may wait behind earlier commands. The log then lacks the changes that it contains.
+    const snapshot = runnable.snapshot(durable);
+    const isAhead = snapshot !== null && snapshot.applied > this.applied;
+    const store = isAhead ? { ...this.store, ...membersIn(snapshot.chunks) } : this.store;
+    const applied = isAhead ? snapshot.applied : this.applied;
+    return this.#committedMembers.of(store, applied, this.#view.commitIndex, (after, through) =>
       runnable.deliveries(durable, after, through),
     );
   }

@@ -13,6 +13,7 @@ export { storeMachine } from "./machine.ts";
 export { isSorted, keysInParts, surveyOf } from "./long-range.ts";
 export { range, rangeInSlices } from "./range.ts";
 export { wantsAll } from "./range-order.ts";
+export { membersIn } from "./manifest.ts";
 export { withMembers } from "./members.ts";
 export { isCrowdedFor, leastBytesOf, reachAtWorst, reachOf } from "./reach.ts";
 export { passWorkOf, scansIn, scanWorkOf } from "./scans.ts";

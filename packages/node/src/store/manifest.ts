@@ -71,6 +71,12 @@ function isManifest(value: Plain): value is Manifest {
   return isWithoutSegments(value) || isWithSegments(value);
 }
 
+/** The members in a snapshot, without reading its trees. Other chunks may come before the store's. Null if it has no valid manifest. */
+export function membersIn(chunks: readonly Plain[]): Pick<StoreState, "members" | "removedMembers"> | null {
+  const manifest = chunks.find(isManifest);
+  return manifest === undefined ? null : { members: manifest.members, removedMembers: manifest.removedMembers };
+}
+
 /** @throws InvariantViolation if the chunk is not a manifest that this version reads */
 export function checkedManifest(chunk: Plain): Manifest {
   if (isManifest(chunk)) return chunk;

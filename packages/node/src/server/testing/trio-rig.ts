@@ -6,13 +6,17 @@ import type { Runnable } from "../../protocols/index.ts";
 import { chunksIn } from "../../protocols/runnable.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
 import { ReplicatedStore } from "../replication.ts";
+import type { ReplicationListener } from "../replication-listener.ts";
 import { FakeLines } from "./lines.ts";
 import { QUIET_LISTENER } from "./quiet-listener.ts";
 import { IDLE, nothing, setup as alone, turn } from "./replication-rig.ts";
 
-const voters = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
+export const voters: readonly NodeId[] = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
 
 type Limits = { readonly logBytes: number; readonly requestTimeoutMs: number };
+
+/** The code around a store. It has to begin the store, and returns its listener. */
+type Host<S extends Signature> = (store: ReplicatedStore<S>, self: NodeId, clock: FakeClock) => ReplicationListener;
 
 export class Trio<S extends Signature> {
   readonly members: readonly ReplicatedStore<S>[];
@@ -34,7 +38,8 @@ export class Trio<S extends Signature> {
   #makeRoom: (() => void) | null = null;
   #hasRoom = false;
 
-  constructor(runnable: Runnable<S>, { logBytes, requestTimeoutMs }: Limits) {
+  constructor(runnable: Runnable<S>, { logBytes, requestTimeoutMs }: Limits, host?: Host<S>) {
+    const listeners: ReplicationListener[] = [];
     this.members = voters.map((self, at) => {
       const setup = { ...alone, self, voters, bytesPerMessageMax: 100_000 };
       const count = (more: number): void => void (this.#backlogs[at] = (this.#backlogs[at] ?? 0) + more);
@@ -70,14 +75,22 @@ export class Trio<S extends Signature> {
         random: () => at / voters.length,
         listener: {
           ...QUIET_LISTENER,
-          onApplied: () => count(-1),
+          onApplied: (index, command, isOk) => {
+            count(-1);
+            listeners[at]?.onApplied(index, command, isOk);
+          },
+          onRefused: (refusal) => listeners[at]?.onRefused(refusal),
+          onTurn: (view, hasNews) => listeners[at]?.onTurn(view, hasNews),
           onMessageHeld: () => (this.held += 1),
           onDropped: (from) => this.#reached(self, from)?.reportLoss(self),
           onSlowBallot: (voter) => this.#reached(self, voter)?.onToldSlowBallot(),
         },
       });
     });
-    for (const member of this.members) member.begin();
+    for (const member of this.members) {
+      if (host === undefined) member.begin();
+      else listeners.push(host(member, this.idOf(member), this.clock));
+    }
   }
 
   /** Waits until all know one leader. Returns it and the two others. */

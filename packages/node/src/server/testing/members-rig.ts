@@ -1,0 +1,67 @@
+/** A `Trio` with a whole member around each store. Members can't ask each other, so tests call the leader. */
+
+import type { Signature } from "@quorate/core";
+import type { PeerStatus } from "../../peers/index.ts";
+import type { Runnable } from "../../protocols/index.ts";
+import { Member } from "../member.ts";
+import type { ReplicatedStore } from "../replication.ts";
+import { member as listed } from "./membership-rig.ts";
+import { QUIET_LISTENER } from "./quiet-listener.ts";
+import { nothing, setup } from "./replication-rig.ts";
+import { Trio, voters } from "./trio-rig.ts";
+
+const requestTimeoutMs = 7_000;
+
+export function wholeMembers<S extends Signature>(
+  runnable: Runnable<S>,
+  logBytes: number = Infinity,
+): { readonly trio: Trio<S>; readonly memberOf: (store: ReplicatedStore<S>) => Member } {
+  const members = new Map<ReplicatedStore<S>, Member>();
+  const founders = { bootstrap: voters, members: voters.map((id) => listed(id)) };
+  const trio = new Trio(runnable, { logBytes, requestTimeoutMs }, (store, self, clock) => {
+    let listener = QUIET_LISTENER;
+    const member = new Member({
+      identity: { version: 1, protocol: runnable.name, clusterId: "c", memberId: self, ...founders },
+      name: self,
+      clientUrls: () => null,
+      token: "token",
+      version: "0.0.0",
+      peers: {
+        ask: () => new Promise(nothing),
+        hadFeature: () => true,
+        setPeer: nothing,
+        removePeer: nothing,
+        status: () => voters.filter((peer) => peer !== self).map((peer) => ({ peer, isConnected: true }) as PeerStatus),
+      },
+      replicate: (own) => {
+        listener = own;
+        return store;
+      },
+      requestTimeoutMs,
+      electionMs: setup.electionMs,
+      quotaBytes: 2 ** 31,
+      memoryFullMs: () => 0,
+      strictReconfiguration: true,
+      autoCompaction: null,
+      diskSize: () => 0,
+      isAdmitted: () => true,
+      isUnmarked: () => false,
+      onFounded: nothing,
+      clock,
+      spans: null,
+      events: {
+        ...QUIET_LISTENER,
+        onApplied: nothing,
+        onLeader: nothing,
+        onProposal: nothing,
+        onReadFailed: nothing,
+        onStrange: nothing,
+        onSetback: nothing,
+      },
+      onFailure: (error) => QUIET_LISTENER.onFailure(error),
+    });
+    members.set(store, member);
+    return listener;
+  });
+  return { trio, memberOf: (store) => members.get(store) as Member };
+}
