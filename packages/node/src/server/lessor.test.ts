@@ -172,6 +172,21 @@ test("a lease can't be renewed once its expiry is proposed, since that may be in
   expect(rig.lessor.renew("7")).toEqual({ ttl: 10, grantedTtl: 10 });
 });
 
+test("a leader that returns repeats an expiry only in the same term, and for the same grant", () => {
+  const rig = new Rig();
+  rig.elect(1);
+  for (const id of ["7", "8"]) rig.grant(id, 60);
+  rig.clock.advance(60_500);
+  rig.lessor.onDeposed();
+  rig.expire("8");
+  rig.grant("8", 60);
+  rig.elect(1);
+  rig.clock.advance(500);
+  expect(rig.proposed()).toEqual([expiry("7", 1)]);
+  rig.elect(2);
+  expect(rig.lessor.renew("7")).not.toBeNull();
+});
+
 test("a grant that failed because there is such a lease does not renew it", () => {
   const rig = new Rig();
   rig.elect(1);

@@ -47,8 +47,8 @@ type Watch = {
   readonly at: Map<LeaseId, number>;
   /** No lease ends before this time. There may be many, so they are not looked at until then. */
   nextEnd: number;
-  /** The leases whose expiry has been proposed and may be in the order already. */
-  readonly ending: Set<LeaseId>;
+  /** The leases whose expiry has been proposed and may be in the order already, with the numbers of their grants. */
+  readonly ending: Map<LeaseId, number>;
   /** When this leader became the lessor, and the leases that are not in `at` yet. They have their full time from then. */
   readonly since: number;
   rest: Iterator<LeaseId> | null;
@@ -58,6 +58,8 @@ export class Lessor {
   readonly #options: LessorOptions;
   /** Null unless this member is the lessor of its term. */
   #ends: Watch | null = null;
+  /** The expiries of the last term in which this member was the lessor. */
+  #last: Pick<Watch, "term" | "ending"> | null = null;
   #cancel: (() => void) | null = null;
   /** By lease: the number of renewals that have arrived and are not answered yet. */
   readonly #held = new Map<LeaseId, number>();
@@ -155,8 +157,20 @@ export class Lessor {
     this.onDeposed();
     const rest = this.#options.leases()[Symbol.iterator]();
     const since = this.#options.clock.now();
-    this.#ends = { term, at: new Map(), nextEnd: Infinity, ending: new Set(), since, rest };
+    this.#ends = { term, at: new Map(), nextEnd: Infinity, ending: new Map(), since, rest };
+    this.#resumeExpiries(this.#ends);
     this.#takeOver(this.#ends);
+  }
+
+  /** With some protocols, a leader that has lost its majority returns in the same term. Its earlier expiries still count then. */
+  #resumeExpiries(ends: Watch): void {
+    const { term, ending, since } = ends;
+    for (const [id, grant] of this.#last?.term === term ? this.#last.ending : []) {
+      if (this.#options.grantOf(id) !== grant) continue;
+      ending.set(id, grant);
+      this.#watch(ends, id, since);
+    }
+    this.#last = { term, ending };
   }
 
   /** There may be very many leases, so other work runs in between, such as renewals and ends of leases. */
@@ -214,7 +228,7 @@ export class Lessor {
       ends.nextEnd = Math.min(ends.nextEnd, grant === null ? end : now + RETRY_MS);
       if (grant === null) continue;
       at.set(id, now + RETRY_MS);
-      ending.add(id);
+      ending.set(id, grant);
       ended += 1;
       this.#options.propose({ type: "leaseExpire", id, term, grant });
     }
