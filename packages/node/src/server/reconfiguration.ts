@@ -85,6 +85,10 @@ export function verdictOn(
   const followers = replication.followers();
   if (followers === null) return { type: "notLeader" };
   const { view: present, committedMembers: members } = replication;
+  // The list has a new learner before the protocol does, which has sent it nothing until then.
+  if (change.type === "promote" && !takesPart(change.id, present) && members.some(({ id }) => id === change.id)) {
+    return { type: "no", fault: "learnerNotReady" };
+  }
   // It has no vote yet, so this only reverts its addition.
   if (change.type === "remove" && !present.voters.includes(nodeId(change.id))) return { type: "yes" };
   const view = members.length === 0 ? present : { ...present, voters: membershipOf(members).voters };
