@@ -104,6 +104,8 @@ export interface RunResult extends Progress {
   readonly calls: number;
   /** Whether the constraint kept states from being explored. Their successors are unknown. */
   readonly isConstrained: boolean;
+  /** Present if the search began after a cluster's prefix. */
+  readonly hasPrefix?: true;
   /** The number of quiescent states; 0 if no property is about them. */
   readonly quiescent: number;
   /** The budgets of timers by name, and the timers that were set. */

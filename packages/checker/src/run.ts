@@ -28,6 +28,7 @@ import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
 import { pileIn } from "./report/pile.ts";
 import { systemOf } from "./subject.ts";
 import { reasonOf, settingUp, SubjectError } from "./subject-error.ts";
+import { hasPrefix } from "./cluster/prefix.ts";
 import { ClusterSystem } from "./cluster/system.ts";
 import { symmetryReduction } from "./symmetry/index.ts";
 import type { SymmetryReduction } from "./symmetry/index.ts";
@@ -275,6 +276,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const result: RunResult = {
     ...found,
     ...(oddOptions.length === 0 ? {} : { oddOptions }),
+    ...(subject.kind === "cluster" && hasPrefix(subject.options) ? { hasPrefix: true } : {}),
     ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),
     ...(shared?.comparesOrders === true && system.fieldOrders ? { fieldOrders: ordersOf(system.fieldOrders) } : {}),
     ...(tellsReads && system instanceof ClusterSystem ? { unreadHistories: unreadIn(system) } : {}),

@@ -51,7 +51,7 @@ export class FirstSteps {
     if ("deliver" in step) {
       this.#deliver(step.deliver, step.until);
     } else if ("lose" in step) {
-      this.inFlight = this.inFlight.filter((envelope) => !this.#selects("lose", step.lose, envelope));
+      this.#lose(step.lose);
     } else if ("stop" in step) {
       this.#happen(this.#running(step.stop), { type: "stop" });
     } else if ("restart" in step) {
@@ -63,6 +63,13 @@ export class FirstSteps {
     } else {
       this.#fire(step.node, step.timeout);
     }
+  }
+
+  #lose(selected: Selected): void {
+    const kept = this.inFlight.filter((envelope) => !this.#selects("lose", selected, envelope));
+    if (selected !== "all" && kept.length === this.inFlight.length)
+      this.#fail(`lose selects no message. ${this.#inFlightText()}`);
+    this.inFlight = kept;
   }
 
   #fire(name: string, timer: string): void {
@@ -153,7 +160,8 @@ export class FirstSteps {
   #inFlightText(): string {
     const texts = this.inFlight.slice(0, SHOWN_MAX).map((envelope) => {
       const { from, to, message } = this.#system.outcomes.envelopes.value(envelope);
-      return `${message.type} ${from} -> ${to}`;
+      const isUp = this.#local(this.#system.outcomes.nodeIndex(to)).status === "up";
+      return `${message.type} ${from} -> ${to}${isUp ? "" : " (stopped)"}`;
     });
     const more = this.inFlight.length - texts.length;
     return texts.length === 0

@@ -7,6 +7,7 @@ import { abstractSystem } from "../model/system.ts";
 import { refinementsOf } from "../refinement/predicates.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { Hasher } from "../values/hash.ts";
+import { hasPrefix } from "./prefix.ts";
 import type { ClusterSystem } from "./system.ts";
 import { clusterView, givenParts } from "./view.ts";
 
@@ -23,6 +24,14 @@ export function clusterPredicates(
     clusterView(system, tuples, given, { recorder, cursor, readsWhole });
   return {
     ...predicatesOf(options, options.constraint, recorder, system, hasher.fieldOrders, view),
-    refines: refinementsOf(options.refines, recorder, system, hasher.fieldOrders, view, abstractSystem),
+    refines: refinementsOf(
+      options.refines,
+      recorder,
+      system,
+      hasher.fieldOrders,
+      view,
+      abstractSystem,
+      hasPrefix(options),
+    ),
   };
 }

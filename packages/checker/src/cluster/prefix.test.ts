@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { model, value } from "../model/model.ts";
 import { naiveCluster } from "../naive/cluster.ts";
 import { open, run } from "../run.ts";
 import { simulate } from "../simulation/simulate.ts";
@@ -84,6 +85,20 @@ describe("a prefix", () => {
     }
   });
 
+  test("is named in the result", async () => {
+    expect([(await run(after([go]))).hasPrefix, (await run(after([]))).hasPrefix]).toEqual([true, undefined]);
+  });
+
+  test("may leave the initial states of an abstract model, whose steps still count", async () => {
+    const never = model({ fired: value(false) }, { actions: () => ({}) });
+    const options: ScriptedOptions = {
+      timeouts: { alarm: 1 },
+      refines: { never: { model: never, as: (s) => ({ fired: s.node("bob").disk }) } },
+    };
+    expect((await run(after(alarm, options))).verdict).toBe("holds");
+    expect((await run(after([go], options))).verdict).toBe("violated");
+  });
+
   test("ends in a state that is checked", async () => {
     const { properties } = await run(after(alarm, { always: { quiet: (s) => !s.node("bob").disk } }));
     expect(properties).toMatchObject([{ verdict: "violated", trace: [{ action: null }] }]);
@@ -121,12 +136,19 @@ describe("a wrong prefix", () => {
     expect(() => after(prefix)).toThrow(message);
   });
 
+  test("is refused with valency if it has faults", () => {
+    expect(() => after([{ stop: "bob" }], { valency: { open: { decisions: () => [] } } })).toThrow(
+      "without faults in its prefix",
+    );
+  });
+
   test("is refused with forged messages", () => {
     expect(() => after([go], { faults: { byzantine: ["bob"] } })).toThrow("can't be combined with forged messages");
   });
 
   test.each([
     ["ann has no running timer go. It has play", [go, go]],
+    ["lose selects no message. In flight: z ann -> bob", [go, { lose: is("b") }]],
     ["ann has stopped", [{ stop: "ann" }, go]],
     ["deliver selects no message that can arrive. In flight: z ann -> bob, a ann -> bob", [go, { deliver: is("a") }]],
     ["until selects none of the delivered messages. None is in flight", [go, { deliver: "all", until: is("b") }]],

@@ -25,6 +25,10 @@ export type PrefixStep<S extends Signature> =
   /** A node stops, and never restarts. */
   | { readonly stop: string };
 
+export function hasPrefix({ prefix = [] }: Cluster["options"]): boolean {
+  return prefix.length > 0;
+}
+
 const messages: Check = (value, place) => {
   if (value === "all" || typeof value === "function") return;
   throw new TypeError(`${place} should be "all", or a function that selects messages`);

@@ -7,6 +7,7 @@ import type { ActionDescription, StateDescription, System } from "../engine/syst
 import { dropText } from "../trace/dropped.ts";
 import { actionParts, changeLines, initialLines } from "../trace/text.ts";
 import { collected, enter } from "../trace/trace.ts";
+import { SubjectError } from "../subject-error.ts";
 import type { Successor, Trace } from "../trace/trace.ts";
 import { encode } from "../values/encode.ts";
 import type { ActionView, ChangeLine, Marks, NextStep, PathStep, Place, PlaceRequest } from "./messages.ts";
@@ -134,6 +135,7 @@ export class Walk {
         else if (this.#isExcluded(here)) obstacles.push("The constraint excludes this state: the search ends here.");
         else system.successors(sink);
       } catch (error) {
+        if (here === null && error instanceof SubjectError) throw error;
         // The steps found before are still possible.
         obstacles.push(errorText(error));
       }

@@ -588,6 +588,7 @@ export function naiveCluster(
     isQuiescent,
     isOutOfBudget,
     heldBack,
+    hasPrefix: (options.prefix ?? []).length > 0,
     view: (state) => viewOf(ids, state),
     properties: { ...options, step: { ...options.step, ...overCluster(options.nodeSteps ?? {}) } },
     constraint: options.constraint ?? (() => true),

@@ -31,6 +31,8 @@ export interface NaiveSystem<S, View> {
   view(state: S): View;
   readonly properties: Properties<View>;
   constraint(state: View): boolean;
+  /** Whether the initial states are in the middle of a run, so that an abstract model need not begin in them. */
+  readonly hasPrefix?: boolean;
   readonly deadlock: "forbidden" | "allowed";
   /**
    * Whether nothing more happens by itself in `state`. Needed only if the transitions alone can't tell; by default, a state is
@@ -114,7 +116,8 @@ export function naiveExplore<S, View>(
 
   const first: S[] = [];
   for (const state of system.initial()) {
-    const violated = visit(state, first) ?? misfittingStart(refines, system.view(state));
+    const violated =
+      visit(state, first) ?? (system.hasPrefix === true ? null : misfittingStart(refines, system.view(state)));
     if (violated !== null) return result(violated);
   }
   level = first;

@@ -34,8 +34,11 @@ export function afterPrefix<T extends WithNetwork>(
     if ("request" in step) return events.input(before, step.node, { type: "request", request: step.request });
     if ("stop" in step) return events.stop(before, step.stop);
     if ("restart" in step) return events.restart(before, step.restart);
-    if ("lose" in step)
-      return { ...before, network: before.network.filter((sent) => step.lose !== "all" && !step.lose(sent)) };
+    if ("lose" in step) {
+      const { lose } = step;
+      if (lose !== "all" && !before.network.some(lose)) throw new RangeError("No such message is in flight.");
+      return { ...before, network: before.network.filter((sent) => lose !== "all" && !lose(sent)) };
+    }
     for (let state = before; ;) {
       const { network } = state;
       const at =

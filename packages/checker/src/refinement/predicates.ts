@@ -34,7 +34,10 @@ export interface RefinementPredicate extends Predicate {
   misfit(isInitial: boolean): Misfit;
 }
 
-/** @param open the engine's form of an abstract model */
+/**
+ * @param open the engine's form of an abstract model
+ * @param beginsAnywhere whether the system's initial states are in the middle of a run, as after a prefix
+ */
 export function refinementsOf<View>(
   refines: Properties<View>["refines"],
   recorder: Recorder,
@@ -42,10 +45,11 @@ export function refinementsOf<View>(
   orders: FieldOrders,
   view: (cursor: Cursor, readsWhole: () => boolean) => View,
   open: (model: Model) => AbstractSystem,
+  beginsAnywhere = false,
 ): readonly RefinementPredicate[] {
   return Object.entries(refines ?? {}).map(([name, refinement]) => {
     const abstract = new AbstractModel(open(refinement.model));
-    return refinementOf(name, refinement, abstract, { recorder, system, orders, view });
+    return refinementOf(name, refinement, abstract, { recorder, system, orders, view, beginsAnywhere });
   });
 }
 
@@ -58,9 +62,10 @@ function refinementOf<View>(
     readonly system: Pick<System, "from" | "to" | "describeState">;
     readonly orders: FieldOrders;
     readonly view: (cursor: Cursor, readsWhole: () => boolean) => View;
+    readonly beginsAnywhere: boolean;
   },
 ): RefinementPredicate {
-  const { system, recorder, orders } = parts;
+  const { system, recorder, orders, beginsAnywhere } = parts;
   const reader = `refinement ${name}`;
   const stepsMax = steps === "unlimited" ? Number.POSITIVE_INFINITY : steps;
   // One function reads the states on both sides of a step, so both share what is remembered.
@@ -76,7 +81,7 @@ function refinementOf<View>(
     here.length = length;
     return tracked.evaluate();
   };
-  return new TrackedRefinement(name, { system, abstract, tracked, stateAt, stepsMax });
+  return new TrackedRefinement(name, { system, abstract, tracked, stateAt, stepsMax, beginsAnywhere });
 }
 
 /** A class, since V8 is slow with objects that have getters of their own. */
@@ -87,6 +92,7 @@ class TrackedRefinement implements RefinementPredicate {
   readonly #tracked: Tracked<FullState<Variables>, number>;
   readonly #stateAt: (cursor: Cursor) => number;
   readonly #stepsMax: number;
+  readonly #beginsAnywhere: boolean;
   /** (state before, state after) to whether the step is possible. */
   readonly #known = new PairMap();
   /** The last state before a step. */
@@ -101,6 +107,7 @@ class TrackedRefinement implements RefinementPredicate {
       readonly tracked: Tracked<FullState<Variables>, number>;
       readonly stateAt: (cursor: Cursor) => number;
       readonly stepsMax: number;
+      readonly beginsAnywhere: boolean;
     },
   ) {
     this.name = name;
@@ -109,6 +116,7 @@ class TrackedRefinement implements RefinementPredicate {
     this.#tracked = parts.tracked;
     this.#stateAt = parts.stateAt;
     this.#stepsMax = parts.stepsMax;
+    this.#beginsAnywhere = parts.beginsAnywhere;
   }
 
   get parts(): number {
@@ -148,7 +156,7 @@ class TrackedRefinement implements RefinementPredicate {
   }
 
   isBeginning(): boolean {
-    return this.#abstract.isInitial(this.#stateAt(this.#system.to));
+    return this.#abstract.isInitial(this.#stateAt(this.#system.to)) || this.#beginsAnywhere;
   }
 
   misfit(isInitial: boolean): Misfit {

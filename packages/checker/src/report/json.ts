@@ -46,6 +46,7 @@ export function resultJson(
     ...(differences.length === 0 ? {} : { differences }),
     ...(warningsOf(result).length === 0 ? {} : { warnings: warningsOf(result) }),
     ...(isConstrained ? { constrained: true } : {}),
+    ...(result.hasPrefix === true ? { prefix: true } : {}),
     collisionProbability: collisionProbability.optimistic,
   });
 }

@@ -223,6 +223,8 @@ export function reportCounts(console: Console, result: RunResult): void {
   if (result.pile !== undefined) console.report(console.colors.yellow(`  ${pileText(result.pile)}`));
   reportWarnings(console, result);
   reportVariety(console, result);
+  if (result.hasPrefix === true)
+    console.report("  The search began after the prefix, whose own states were not checked.");
   if (isConstrained) {
     const cut = "The constraint kept states from being explored, and so all that comes after them.";
     console.report(console.colors.yellow(`  ${cut}`));

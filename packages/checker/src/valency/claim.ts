@@ -25,7 +25,7 @@ export const checkValency: Check = (value, place) => {
 };
 
 /** @throws TypeError if properties of valency don't fit the cluster */
-export function checkValencyOfCluster({ valency = {}, network, faults, synchrony }: Cluster["options"]): void {
+export function checkValencyOfCluster({ valency = {}, network, faults, synchrony, prefix }: Cluster["options"]): void {
   for (const [name, { process }] of Object.entries(valency)) {
     if (process !== undefined) {
       throw new TypeError(`valency.${name}.process is for models only: in a cluster, each step belongs to a node`);
@@ -37,6 +37,7 @@ export function checkValencyOfCluster({ valency = {}, network, faults, synchrony
       loss: network?.loss,
       [`${network?.links} links`]: (network?.links ?? "reliable") === "reliable" ? 0 : 1,
       synchrony: synchrony === undefined ? 0 : 1,
+      "faults in its prefix": prefix?.filter((step) => "stop" in step || "restart" in step || "lose" in step).length,
     };
     const more = Object.entries(events).find(([, amount]) => amount !== undefined && amount !== 0)?.[0];
     if (more === undefined) continue;

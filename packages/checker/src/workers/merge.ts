@@ -49,6 +49,7 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     calls: sum(({ calls }) => calls),
     isConstrained: results.some(({ isConstrained }) => isConstrained),
     ...(isWhole ? { missingFields: sentencesOf(results.flatMap(({ fieldsSeen }) => fieldsSeen ?? [])) } : {}),
+    ...(results[0]?.hasPrefix === true ? { hasPrefix: true } : {}),
     ...(results[0]?.oddOptions === undefined ? {} : { oddOptions: results[0].oddOptions }),
     quiescent: sum(({ quiescent }) => quiescent),
     reduction: null,

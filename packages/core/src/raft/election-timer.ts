@@ -9,7 +9,7 @@ import { withRole } from "./state.ts";
 import { NEW_FOLLOWER } from "./terms.ts";
 import type { RaftConfig, RaftState, RaftStep } from "./types.ts";
 
-/** No message came from a leader while the timer ran. Only nodes that may be voters campaign: dissertation, section 4.2. */
+/** No message came from a leader while the timer ran. Only nodes that may be voters campaign then: dissertation, section 4.2. */
 export function onElectionTimeout(config: RaftConfig, state: RaftState): RaftStep {
   if (state.volatile.role.type === "leader") return unchanged(state);
   if (hasRecentLeader(config, state)) return { state, effects: [SET_ELECTION] };

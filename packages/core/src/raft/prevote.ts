@@ -24,7 +24,7 @@ export function askForPreVotes(config: RaftConfig, state: RaftState): RaftStep {
 }
 
 /**
- * A request changes nothing here. A node with a lower term is informed of the higher one, so that it catches up. Otherwise, if
+ * An answer promises nothing. A node with a lower term is informed of the higher one, so that it catches up. Otherwise, if
  * it had the only up-to-date log, there would never be a leader again.
  */
 export function onPreVote(config: RaftConfig, state: RaftState, from: NodeId, message: PreVote): RaftStep {

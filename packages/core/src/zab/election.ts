@@ -24,7 +24,7 @@ export function voteToAll(config: Config, state: ZabState): ZabStep {
   return vote(config, state, votersOf(configurationOf(config, state)));
 }
 
-/** A vote promises nothing, so it need not wait for the disk. Observers and removed nodes wait for a leader. */
+/** A vote promises nothing, so it need not wait for the disk. Observers and removed nodes wait, but see `onVote`. */
 function vote(config: Config, state: ZabState, voters: readonly NodeId[]): ZabStep {
   if (!mayLead(config, state)) return unchanged(state);
   return sendVotes(config, state, voters);
