@@ -94,6 +94,11 @@ export class Lessor {
     }
   }
 
+  /** A snapshot has replaced the store. Any lease may have been granted in it, so all get their full time again. */
+  onRestored(): void {
+    if (this.#ends !== null) this.#begin(this.#ends.term);
+  }
+
   /** Whether the lease's expiry has been proposed. Until that is applied, it is unknown whether the lease continues. */
   isEnding(id: LeaseId): boolean {
     return this.#ends?.ending.has(id) ?? false;

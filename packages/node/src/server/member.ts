@@ -414,6 +414,7 @@ export class Member implements Backend {
         this.#changes.onApplied(command);
         if (this.#isLeader()) this.#lessor.onApplied(command, this.term, isOk);
       },
+      onRestored: () => this.#lessor.onRestored(),
       onApplyFailed: (index, command, error) => events.onApplyFailed?.(index, command, error),
       onMessageHeld: () => events.onMessageHeld?.(),
       onDropped: (from) => tellDropped(this.#options.peers, from),

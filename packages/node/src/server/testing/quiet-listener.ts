@@ -5,6 +5,7 @@ const nothing = (): void => undefined;
 /** A listener for tests. It ignores everything except a failure, which it throws. */
 export const QUIET_LISTENER: ReplicationListener = {
   onApplied: nothing,
+  onRestored: nothing,
   onCompacted: nothing,
   onFounded: nothing,
   onRefused: nothing,
