@@ -166,6 +166,7 @@ export class Member implements Backend {
   async propose(command: ClientCommand): Promise<StoreResult> {
     if (mayBeUnbearable(command)) await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
     demandFitting(this.store(), command);
+    if (this.#space.wouldRaise(command)) await this.#replication.linearize();
     const refusal = this.#space.refusalOf(command);
     if (refusal !== null) {
       const refused = await refusal;

@@ -74,16 +74,18 @@ export class SpaceAlarm {
     this.#pendingKeys = new PendingBytes(this.#indexBytesMax * PENDING_SHARE);
   }
 
+  /** Whether the size of the store would raise the alarm. A member has to catch up first, since it may have missed a compaction. */
+  wouldRaise(command: ClientCommand): boolean {
+    if (!takesSpace(command) || this.#isRaised()) return false;
+    return this.#shortageInStore(command) !== null && !isCompacting(this.#options.store());
+  }
+
   /** The answer to a command that there is no space for, or null. */
   refusalOf(command: ClientCommand): Promise<StoreResult> | null {
     if (!takesSpace(command)) return null;
-    const { quotaBytes, memoryFullMs, store } = this.#options;
-    const fullMs = memoryFullMs();
-    // Writes on their way don't count: they may store nothing, and only an operator can clear the alarm.
-    const sizeMax = quotaBytes - bytesIn(command, ofData);
-    // The size in use is never the larger one, and takes a search.
-    if (sizeOf(store()) >= sizeMax && sizeInUseOf(store()) >= sizeMax) return this.#refuse("quota");
-    if (this.#isIndexFull()) return this.#refuse("index");
+    const fullMs = this.#options.memoryFullMs();
+    const shortage = this.#shortageInStore(command);
+    if (shortage !== null) return this.#refuse(shortage);
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
     return fullMs === 0 ? null : Promise.resolve(this.#refuseForNow("memory"));
   }
@@ -92,6 +94,20 @@ export class SpaceAlarm {
   whilePending(command: ClientCommand, propose: () => Promise<StoreResult>): Promise<StoreResult> {
     const bytes = bytesIn(command, ofLongKey);
     return bytes === 0 ? propose() : this.#pendingKeys.during(bytes, propose);
+  }
+
+  #shortageInStore(command: ClientCommand): Shortage | null {
+    const { quotaBytes, store } = this.#options;
+    // Writes on their way don't count: they may store nothing, and only an operator can clear the alarm.
+    const sizeMax = quotaBytes - bytesIn(command, ofData);
+    // The size in use is never the larger one, and takes a search.
+    if (sizeOf(store()) >= sizeMax && sizeInUseOf(store()) >= sizeMax) return "quota";
+    return this.#isIndexFull() ? "index" : null;
+  }
+
+  #isRaised(): boolean {
+    const { memberId, store } = this.#options;
+    return alarmsOf(store()).some(({ member, alarm }) => member === memberId && alarm === "noSpace");
   }
 
   /** The heap would not show it in time: a deletion needs room as well, and Node keeps the longest keys outside of the heap. */
@@ -114,8 +130,7 @@ export class SpaceAlarm {
   /** The answer to a refused write, once the alarm is raised. It is not raised while a compaction may still free space. */
   async #refuse(shortage: Shortage): Promise<StoreResult> {
     const { memberId, store, propose } = this.#options;
-    const isRaised = alarmsOf(store()).some(({ member, alarm }) => member === memberId && alarm === "noSpace");
-    if (isRaised) return { revision: store().revision, ok: false, error: "noSpace" };
+    if (this.#isRaised()) return { revision: store().revision, ok: false, error: "noSpace" };
     if (shortage !== "memory" && isCompacting(store())) return this.#refuseForNow("compaction");
     if (this.#raising === null) {
       this.#options.events.onSpaceAlarm?.(shortage);

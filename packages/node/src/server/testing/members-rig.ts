@@ -15,6 +15,7 @@ const requestTimeoutMs = 7_000;
 export function wholeMembers<S extends Signature>(
   runnable: Runnable<S>,
   logBytes: number = Infinity,
+  quotaBytes: number = 2 ** 31,
 ): { readonly trio: Trio<S>; readonly memberOf: (store: ReplicatedStore<S>) => Member } {
   const members = new Map<ReplicatedStore<S>, Member>();
   const founders = { bootstrap: voters, members: voters.map((id) => listed(id)) };
@@ -39,7 +40,7 @@ export function wholeMembers<S extends Signature>(
       },
       requestTimeoutMs,
       electionMs: setup.electionMs,
-      quotaBytes: 2 ** 31,
+      quotaBytes,
       memoryFullMs: () => 0,
       strictReconfiguration: true,
       autoCompaction: null,
