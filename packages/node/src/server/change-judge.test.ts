@@ -51,7 +51,12 @@ test.for([
   const begun = clock.now();
   const judge = new ChangeJudge({
     ...judging(self, [node], clock),
-    replication: () => ({ view, committedMembers: [], followers: () => found.shift() ?? [] }),
+    replication: () => ({
+      view,
+      committedMembers: [],
+      hasUncommittedChange: false,
+      followers: () => found.shift() ?? [],
+    }),
   });
   const answers: unknown[] = [];
   void judge.judge({ type: "remove", id: third }).then((answer) => answers.push(answer.type, clock.now() - begun));

@@ -16,10 +16,12 @@ import type { Replication } from "./replication-types.ts";
 type Options = Pick<MemberOptions, "peers" | "clock" | "electionMs" | "requestTimeoutMs" | "strictReconfiguration"> & {
   readonly self: NodeId;
   readonly leader: () => MemberId | null;
-  readonly replication: () => Pick<Replication, "view" | "followers" | "committedMembers">;
+  readonly replication: () => Pick<Replication, "view" | "followers" | "committedMembers" | "hasUncommittedChange">;
 };
 
 const BEHIND: ChangeAnswer = { type: "no", fault: "unhealthyCluster" };
+/** The queue knows nothing of a change that an earlier leader has allowed, or that has timed out. */
+const UNCOMMITTED: ChangeAnswer = { type: "no", fault: "memberChanging" };
 /** The share of an election timeout between two looks at followers that are behind. Under load, some always lack the last writes. */
 const NEXT_LOOK = 1 / 50;
 
@@ -60,9 +62,10 @@ export class ChangeJudge {
     let wasSilent = false;
     for (;;) {
       const answer = await this.#look(change, commitIndex);
-      if (answer.type !== "no" || answer.fault === "memberChanging") return answer;
-      if (answer === BEHIND ? clock.now() >= until : wasSilent) return answer;
-      wasSilent = answer !== BEHIND;
+      const isPassing = answer === BEHIND || answer === UNCOMMITTED;
+      if (answer.type !== "no" || (answer.fault === "memberChanging" && !isPassing)) return answer;
+      if (isPassing ? clock.now() >= until : wasSilent) return answer;
+      wasSilent = !isPassing;
       const next = clock.now() + (wasSilent ? SECOND_LOOK : NEXT_LOOK) * electionMs;
       await new Promise<void>((resolve) => void clock.alarm(next, resolve));
     }
@@ -98,6 +101,7 @@ export class ChangeJudge {
     const all = replication.followers();
     const answer = by(all);
     if (all === null || answer.type !== "yes") return answer;
+    if (change.type !== "promote" && replication.hasUncommittedChange) return UNCOMMITTED;
     return by(all.filter(({ match }) => match >= index)).type === "yes" ? answer : BEHIND;
   }
 }

@@ -36,6 +36,12 @@ export class CommittedMembers {
   }
 }
 
+export function addsOrRemoves({ command: delivered }: Deliver): boolean {
+  return commandIn(delivered).some(
+    (of) => changesMembers(of) && (of.type === "memberAdd" || of.type === "memberRemove"),
+  );
+}
+
 /** There may be many other commands, and checking one completely takes as long as applying it. */
 function changesMembers(command: Plain): command is StoreCommand {
   if (!isRecord(command) || typeof command["type"] !== "string") return false;

@@ -22,7 +22,6 @@ const founded = after({
   type: "membersInit",
   members: [{ id: leader, name: "m2", peerUrls: [], clientUrls: [], isLearner: false }],
 });
-
 const never = (): Promise<never> => new Promise(() => undefined);
 const done: Replication["propose"] = () => Promise.resolve({ ok: true, value: { type: "done" }, revision: 1 });
 
@@ -52,6 +51,7 @@ function follower(
     transferLeadership: change.transferLeadership ?? (() => false),
     failover: () => false,
     hasFixedMembers: change.hasFixedMembers ?? false,
+    hasUncommittedChange: false,
     hasNoLearners: false,
     shortenFirstWait: () => undefined,
     reportLoss: () => undefined,

@@ -140,7 +140,7 @@ export class Member implements Backend {
     this.#membership = new Membership({
       ...options,
       replication: () => this.#replication,
-      propose: (command) => this.propose(command),
+      propose: (command, onlyTo) => this.propose(command, onlyTo),
       askMembers: (of) => this.#askMembers(of),
       tellUrls: (to, peerUrls) => {
         return options.peers.ask(to, { type: "addresses", peerUrls } satisfies Question, options.requestTimeoutMs);
@@ -163,7 +163,7 @@ export class Member implements Backend {
 
   // --- requests of the API
 
-  async propose(command: ClientCommand): Promise<StoreResult> {
+  async propose(command: ClientCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
     if (mayBeUnbearable(command)) await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
     demandFitting(this.store(), command);
     if (this.#space.wouldRaise(command)) await this.#replication.linearize();
@@ -177,7 +177,7 @@ export class Member implements Backend {
     }
     try {
       const { spans } = this.#options;
-      const proposed = () => this.#space.whilePending(command, () => this.#replication.propose(command));
+      const proposed = () => this.#space.whilePending(command, () => this.#replication.propose(command, onlyTo));
       const result = await (spans?.run("propose", { "quorate.command": command.type }, proposed) ?? proposed());
       // Its client may write at once what there is room for now.
       const { type } = command.type === "sessionRequest" ? command.command : command;

@@ -4,7 +4,7 @@
  */
 
 import { nodeId } from "@quorate/core";
-import type { Plain } from "@quorate/core";
+import type { NodeId, Plain } from "@quorate/core";
 import { memberIdOf } from "../config/ids.ts";
 import type { PeerStatus } from "../peers/index.ts";
 import type { ProtocolView, Refusal } from "../protocols/index.ts";
@@ -26,7 +26,7 @@ export type MembershipOptions = AddressBookOptions & {
   readonly clientUrls: () => readonly string[] | null;
   readonly token: string;
   readonly peers: { status(): readonly Pick<PeerStatus, "peer" | "isConnected">[] };
-  readonly propose: (command: StoreCommand) => Promise<StoreResult>;
+  readonly propose: (command: StoreCommand, onlyTo?: NodeId | null) => Promise<StoreResult>;
   readonly mayChange: (change: MembershipChange) => Promise<ChangeAnswer>;
   /** See `MemberOptions`. */
   readonly isUnmarked: () => boolean;
@@ -90,22 +90,25 @@ export class Membership {
     if (isLearner && this.#options.replication().hasNoLearners) throw new MemberError("noLearners");
     this.#demandChangeable();
     await this.founded();
-    if (!isLearner) await this.#demand({ type: "addVoter" });
     const id = memberIdOf(peerUrls, this.#options.token, Date.now() / 1000);
     const member: Member = { id, name: "", peerUrls, clientUrls: [], isLearner };
-    // The second voter must agree to its own vote, but it is only started after this answer.
-    const isAlone = this.#options.replication().view.voters.length === 1 && !isLearner;
-    const isDone = (view: ProtocolView): boolean => takesPart(id, view);
-    return await this.#change({ type: "memberAdd", member }, id, isAlone ? isDone : undefined);
+    return await this.#ifAllowed(isLearner ? null : { type: "addVoter" }, (leader) => {
+      // The second voter must agree to its own vote, but it is only started after this answer.
+      const isAlone = this.#options.replication().view.voters.length === 1 && !isLearner;
+      const isDone = (view: ProtocolView): boolean => takesPart(id, view);
+      return this.#change({ type: "memberAdd", member }, id, leader, isAlone ? isDone : undefined);
+    });
   }
 
   async remove(id: MemberId): Promise<MembershipResult> {
     this.#demandChangeable();
-    if ((await this.#latest()).some((member) => member.id === id)) await this.#demand({ type: "remove", id });
+    const isListed = (await this.#latest()).some((member) => member.id === id);
     // A member that removes itself may never see the end of the change, and must still answer.
     const isDone = (view: ProtocolView): boolean =>
       (id === this.#self && this.#isLeaving) || (view.isSettled && !takesPart(id, view));
-    return await this.#change({ type: "memberRemove", id }, null, isDone);
+    return await this.#ifAllowed(isListed ? { type: "remove", id } : null, (leader) =>
+      this.#change({ type: "memberRemove", id }, null, leader, isDone),
+    );
   }
 
   async update(id: MemberId, peerUrls: readonly string[]): Promise<MembershipResult> {
@@ -255,13 +258,34 @@ export class Membership {
     if (answer.type === "no") throw new MemberError(answer.fault);
   }
 
+  /**
+   * Carries out a change through the leader that has allowed it. A later leader may have allowed another one, so it is asked again.
+   * `change` is null if it can't endanger the quorum.
+   */
+  async #ifAllowed(
+    change: MembershipChange | null,
+    carryOut: (leader: NodeId | null) => Promise<MembershipResult>,
+  ): Promise<MembershipResult> {
+    if (change === null) return await carryOut(null);
+    for (;;) {
+      const { leader } = this.#options.replication().view;
+      await this.#demand(change);
+      try {
+        return await carryOut(leader);
+      } catch (error) {
+        if (!(error instanceof MemberError) || error.fault !== "notLeader") throw error;
+      }
+    }
+  }
+
   /** Changes the list, and waits until the protocol's configuration has followed. */
   async #change(
     command: StoreCommand,
     id: MemberId | null,
+    onlyTo: NodeId | null = null,
     isDone = (view: ProtocolView): boolean => isInStep(view, this.#members()),
   ): Promise<MembershipResult> {
-    const result = await this.#options.propose(command);
+    const result = await this.#options.propose(command, onlyTo);
     if (!result.ok) return { ok: false, error: result.error };
     await this.#until(isDone, false);
     const members = this.#members();

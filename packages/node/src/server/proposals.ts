@@ -22,6 +22,8 @@ type Pending<C extends Plain, R> = {
   readonly resolve: (result: R) => void;
   readonly reject: (error: MemberError) => void;
   readonly bytes: number;
+  /** The only leader that may get it. Null if any may. */
+  readonly onlyTo: NodeId | null;
   /** Null unless it was handed over and not refused since. */
   handed: Handed | null;
 };
@@ -102,7 +104,8 @@ export class Proposals<C extends Plain, R> {
     return this.#pending.size;
   }
 
-  propose(command: C): Promise<R> {
+  /** @throws MemberError (by rejection) `notLeader` if another member than `onlyTo` leads. The command is then not in the order. */
+  propose(command: C, onlyTo: NodeId | null = null): Promise<R> {
     return new Promise((resolve, reject) => {
       if (this.#isStopped) {
         reject(new MemberError("stopped"));
@@ -117,7 +120,7 @@ export class Proposals<C extends Plain, R> {
       }
       this.#number += 1;
       const addressed = { origin: this.#options.origin, number: this.#number, command };
-      const pending: Pending<C, R> = { addressed, resolve, reject, bytes, handed: null };
+      const pending: Pending<C, R> = { addressed, resolve, reject, bytes, onlyTo, handed: null };
       this.#pendingBytes += bytes;
       this.#pending.set(this.#number, pending);
       this.#deadlines.add(this.#number);
@@ -207,6 +210,7 @@ export class Proposals<C extends Plain, R> {
   /** As much of this member's own commands as fits into a lot, and as much of others. The rest waits, so that no turn becomes long. */
   #takeLot(): readonly Addressed<C>[] {
     const { lotBytes } = this.#options;
+    this.#refuseForOtherLeaders();
     this.#dropTimedOut();
     const own = this.#takeOwnLot({ leaders: this.#leaders });
     const sizeOfLot = ({ commands }: Forwarded<C>): Size => ({ bytes: sizeOf(commands), count: commands.length });
@@ -224,7 +228,14 @@ export class Proposals<C extends Plain, R> {
     for (const { answer } of overdue) answer({ type: "refused", reason: OVERLOADED });
   }
 
-  /** Commands that timed out while they waited are not handed over any more. */
+  #refuseForOtherLeaders(): void {
+    const leader = this.#options.leader();
+    for (const { onlyTo, addressed } of this.#queue) {
+      if (onlyTo !== null && onlyTo !== leader) this.#remove(addressed.number)?.reject(new MemberError("notLeader"));
+    }
+  }
+
+  /** Commands that timed out or were refused while they waited are not handed over any more. */
   #dropTimedOut(): void {
     this.#queue = this.#queue.filter(({ addressed: { number } }) => this.#pending.has(number));
     this.#expiredBytes = 0;
@@ -247,6 +258,7 @@ export class Proposals<C extends Plain, R> {
     const hasRoom = (): boolean => unanswered.bytes < this.#options.unansweredBytesMax;
     // Each new command causes a turn. The queue can be long, so it is not looked through, nor sent, in each of them.
     if (this.#cancelRetry !== null || !hasRoom()) return;
+    this.#refuseForOtherLeaders();
     this.#dropTimedOut();
     while (this.#queue.length > 0 && hasRoom()) {
       const handed = { leaders: this.#leaders };

@@ -58,7 +58,8 @@ export type Replication = {
   begin(): void;
   /** Resolves once all entries that were known to be committed at the start are applied. */
   readonly ready: Promise<void>;
-  propose(command: ClientCommand): Promise<StoreResult>;
+  /** See `Proposals`. */
+  propose(command: ClientCommand, onlyTo?: NodeId | null): Promise<StoreResult>;
   linearize(): Promise<void>;
   /** Accepts another member's commands. Returns null if they are invalid. */
   takeForwarded(commands: readonly Plain[]): Promise<ForwardVerdict> | null;
@@ -90,6 +91,8 @@ export type Replication = {
   readonly store: StoreState;
   /** The members after everything committed in `view`. `store` may be older while this member's disk lags behind. */
   readonly committedMembers: readonly Member[];
+  /** Whether the log has an addition or removal of a member that is not committed yet. */
+  readonly hasUncommittedChange: boolean;
   readonly applied: number;
   /** The index up to which everything is applied. The last entries may be the protocol's own, with nothing in them to apply. */
   readonly appliedThrough: number;

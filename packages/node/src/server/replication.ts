@@ -43,7 +43,7 @@ import type { AddressedMachine } from "./command-origin.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { segmenterOf } from "./segmenting.ts";
-import { CommittedMembers } from "./committed-members.ts";
+import { addsOrRemoves, CommittedMembers } from "./committed-members.ts";
 import { HeldTimers } from "./held-timers.ts";
 import { Inbox } from "./inbox.ts";
 import { addressesIn } from "./logged-members.ts";
@@ -274,8 +274,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     if (!isSwept(this.store)) this.#applier.run();
   }
 
-  propose(command: ClientCommand): Promise<StoreResult> {
-    return this.#proposals.propose(command);
+  propose(command: ClientCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
+    return this.#proposals.propose(command, onlyTo);
   }
 
   linearize(): Promise<void> {
@@ -379,6 +379,11 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     return this.#committedMembers.of(store, applied, this.#view.commitIndex, (after, through) =>
       runnable.deliveries(durable, after, through),
     );
+  }
+
+  get hasUncommittedChange(): boolean {
+    const { commitIndex, lastIndex } = this.#view;
+    return this.#options.runnable.deliveries(this.#shell.state.durable, commitIndex, lastIndex).some(addsOrRemoves);
   }
 
   get applied(): number {

@@ -87,6 +87,7 @@ export class Rig {
         return rig().applied;
       },
       appliedThrough: 0,
+      hasUncommittedChange: false,
       get loggedAddresses() {
         return rig().logged;
       },
