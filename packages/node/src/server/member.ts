@@ -164,9 +164,10 @@ export class Member implements Backend {
   // --- requests of the API
 
   async propose(command: ClientCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
-    if (mayBeUnbearable(command)) await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
+    if (mayBeUnbearable(command) || this.#space.wouldRaise(command)) {
+      await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
+    }
     demandFitting(this.store(), command);
-    if (this.#space.wouldRaise(command)) await this.#replication.linearize();
     const refusal = this.#space.refusalOf(command);
     if (refusal !== null) {
       const refused = await refusal;

@@ -8,7 +8,7 @@ export type ReplicationListener = {
   /** A command was applied; `isOk` tells whether it succeeded. */
   onApplied(index: number, command: StoreCommand, isOk: boolean): void;
   /** Another member's snapshot has replaced the store. Its commands are not reported. */
-  onRestored(): void;
+  onRestored?(): void;
   /** Called for each applied compaction, before its output. `before` is the store without it. */
   onCompacted(before: StoreState): void;
   /** The process `origin` has written the members of a new cluster into the log. `isFirst` if the store had none before. */

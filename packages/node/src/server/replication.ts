@@ -511,7 +511,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
         this.#hasMembers = membersOf(this.store).length > 0;
         this.#sweeper = new Sweeper();
         this.#saver.onRestored();
-        this.#options.listener.onRestored();
+        this.#options.listener.onRestored?.();
         break;
       case "answer":
         this.#reads.onAnswer(output.id);
