@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { Cluster } from "../conformance/cluster.ts";
 import { exchange } from "../conformance/exchange.ts";
 import { a, b, broadcast, request, timeout } from "../conformance/multi-paxos-scenario.ts";
+import { slice } from "../log/index.ts";
 import { nodeId } from "../protocol.ts";
 import type { NodeId } from "../protocol.ts";
 import { multiPaxos, multiPaxosConfig } from "./index.ts";
@@ -47,4 +48,40 @@ test("a candidate does not deliver a proposal that a chosen slot has replaced be
     return output.type === "deliver" ? [[node, output.command]] : [];
   });
   expect(delivered).toEqual([c, d, e, a].map((node) => [node, "x"]));
+});
+
+test("a candidate does not deliver a slot that was chosen at a higher ballot, which a former leader could replace", () => {
+  const [f, g] = [nodeId("f"), nodeId("g")];
+  const nodes = [a, b, c, d, e, f, g];
+  const members = nodes.map((self) => {
+    return { id: self, config: multiPaxosConfig({ self, nodes, entriesPerMessageMax: 1 }) };
+  });
+  const cluster = new Cluster<MultiPaxos>(multiPaxos, members, "synchronous");
+  // At ballot 1, a needs one more promise.
+  cluster.input(a, timeout("election"));
+  exchange(cluster, [a, d, e]);
+  // At ballot 2, only b accepts v.
+  cluster.input(b, timeout("election"));
+  exchange(cluster, [b, d, e, f]);
+  cluster.input(b, broadcast("v"));
+  // At ballot 3, x is chosen, and the epoch ends.
+  cluster.input(c, timeout("election"));
+  exchange(cluster, [c, d, e, f]);
+  cluster.input(c, broadcast("x"));
+  cluster.input(c, request({ type: "reconfigure", nodes: [c, d, g], learners: [] }));
+  exchange(cluster, [c, d, e, f]);
+  for (const envelope of cluster.inFlight) if (envelope.from === c) cluster.remove(envelope);
+  // g gets x from the next epoch, and then promises ballot 1.
+  cluster.input(c, timeout("heartbeat"));
+  exchange(cluster, [c, g], "chosenSlots");
+  exchange(cluster, [c, g], "getChosen");
+  exchange(cluster, [a, g]);
+  // After a restart, a accepts v.
+  cluster.crash(a);
+  cluster.start(a);
+  exchange(cluster, [a, b]);
+  const accepted = cluster.nodes.flatMap(({ id, disk }) => (id === a ? slice(disk.log, 1, 1) : []));
+  expect(accepted).toMatchObject([{ command: "v" }]);
+  const delivering = cluster.outputs.filter(({ output }) => output.type === "deliver").map(({ node }) => node);
+  expect(delivering).toEqual([c, d, e, f, g]);
 });

@@ -60,6 +60,8 @@ export function areNumbersPossible(message: Message): boolean {
       const { ballot, after, entries, last, chosen } = message;
       if (![after, last, chosen].every(isNumber) || chosen > last) return false;
       if (entries.length === 0 ? after < last : after + entries.length > last) return false;
+      // A correct acceptor may report a higher ballot too, in a chosen slot from another node. Then the candidate is superseded. If it
+      // delivered that slot at its own ballot, the leader of a ballot in between could replace it after a restart.
       return entries.every((entry) => entry.type === "hole" || (isEntry(entry) && entry.ballot < ballot));
     }
     case "accept":
