@@ -108,6 +108,7 @@ function losingDisks(
       }),
     // The properties of logs don't hold while an operation is missing on a lost disk.
     view: { ...view, matches: () => [] },
+    mayLoseDelivered: true,
     watch() {
       let committed = 0;
       disk = 0;

@@ -49,6 +49,18 @@ test("a node that drops committed entries is found, with the seed of that run", 
   expect(() => demandInPhases(faulty, { runs: 20, seed: 1 })).toThrow(/committedStays does not hold.* Seed \d+/);
 });
 
+test("a node that drops delivered commands at a restart is found", () => {
+  const start: typeof zab.start = (config, durable) => {
+    return zab.start(config, { ...durable, log: truncateAfter(durable.log, durable.log.before) });
+  };
+  const faulty = zabCases.map((of) => {
+    // Otherwise `acknowledgedStays` fails first.
+    const view = { ...of.subject.view, matches: () => [] };
+    return { ...of, subject: { ...of.subject, view, protocol: { ...zab, start } } };
+  });
+  expect(() => demandInPhases(faulty, { runs: 20, seed: 1 })).toThrow(/deliveredStays does not hold.* Seed \d+/);
+});
+
 test("a member that never catches up is found, though the others deliver", () => {
   const faulty = vrCases.map((of) => {
     const { protocol } = of.subject;

@@ -28,6 +28,8 @@ export const paxosRoundsOrder: OrderSubject<Rounds<Paxos, ReportLoss>> = {
     matches: () => [],
     isQuorum: () => true,
   },
+  // A decision is delivered before it is written: see `equivalence/writes.ts`.
+  mayLoseDelivered: true,
   request: (request) => request,
   ownRequests: (nodes) => [
     { arbitrary: fc.record({ type: fc.constant("reportLoss" as const), node: fc.constantFrom(...nodes) }), weight: 2 },

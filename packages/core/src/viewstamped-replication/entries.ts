@@ -60,7 +60,8 @@ export function withCommitNumber(state: VrState): VrState {
 
 /**
  * As `commitTo`, in a view change or a state transfer. The sender may have `index` from a later epoch, so a view above this node's may lack
- * these operations. The number is written, or that view's primary could replace them after a restart.
+ * these operations. The number is written, or that view's primary could replace them after a restart. A late `startView` of this
+ * view could remove them then too, if the transfer had not ended.
  */
 export function commitDurably(state: VrState, index: OpNumber): VrStep {
   const step = commitTo(state, index);

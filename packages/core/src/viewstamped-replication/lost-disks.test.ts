@@ -32,6 +32,7 @@ const subject: OrderSubject<ViewstampedReplication> = {
   },
   // The properties of logs don't hold while an operation is missing on a lost disk.
   view: { ...vrOrder.view, matches: () => [] },
+  mayLoseDelivered: true,
   watch: () => {
     let committed = 0;
     return {

@@ -30,7 +30,9 @@ type Phase<S extends Signature> = {
   readonly seed: number;
 };
 
-type Faults = Readonly<Record<"delay" | "reorder" | "replay" | "crash" | "slowDisk" | "timeout", number>>;
+type Faults = Readonly<
+  Record<"delay" | "reorder" | "replay" | "crash" | "slowDisk" | "timeout" | "restart" | "compact", number>
+>;
 
 const PHASES = 12;
 const ELECTIONS_MAX = 6;
@@ -50,6 +52,8 @@ const PERCENT = {
   /** A node that gets only a few messages of an unstable phase does not get the next one. */
   skip: 50,
   heal: 70,
+  /** A delayed message reaches a node that restarts before a phase. */
+  late: 20,
 };
 /** The choices of how many messages a node gets: after the election of an unstable phase, and at the end of a stable one. */
 const ALLOWED = { side: [0, 0, 0, 0, 1, Infinity], others: [0, 1, 1, 1, 2, Infinity], healed: [2, 4, Infinity] };
@@ -92,14 +96,28 @@ function arbitraryPhases<S extends Signature>({ subject, members }: Case<S>): fc
   );
   const requests = fc.array(request, { minLength: 4, maxLength: 5 });
   const rate = (most: number) => fc.constantFrom(0, 0, 0, most / 5, most);
-  const faults = fc.record({
+  const rates = {
     delay: rate(20),
     reorder: rate(100),
     replay: rate(20),
     crash: rate(5),
     slowDisk: rate(80),
     timeout: rate(10),
-  });
+    restart: fc.constant(0),
+    compact: fc.constant(0),
+  };
+  // Mistakes about the content of a disk need several faults at once.
+  const ofDisks = {
+    replay: fc.constantFrom(0, 10, 40),
+    crash: fc.constantFrom(0, 1, 3, 8),
+    slowDisk: fc.constantFrom(0, 80, 100, 100),
+    restart: fc.constant(40),
+    compact: fc.constantFrom(0, 10, 30),
+  };
+  const faults = fc.oneof(
+    { arbitrary: fc.record(rates), weight: 2 },
+    { arbitrary: fc.record({ ...rates, ...ofDisks }), weight: 1 },
+  );
   const phase = fc.record({
     nodes: fc.shuffledSubarray(nodes, { minLength: nodes.length }),
     size,
@@ -155,6 +173,7 @@ class PhaseRun<S extends Signature> {
     const { isStable, requests } = this.#phase;
     const side = this.#side;
     for (const id of side) this.#allowed.set(id, Infinity);
+    for (const id of this.#phase.nodes) if (this.#happens(this.#phase.faults.restart)) this.#restart(id);
     this.#elect();
     // Without a leader any node will do: some protocols begin an election only when they have a request.
     const leader = this.#leader(side) ?? this.#choose(side);
@@ -174,6 +193,12 @@ class PhaseRun<S extends Signature> {
     }
     this.#exchange();
     if (isStable && this.#happens(PERCENT.heal)) this.#heal();
+  }
+
+  #restart(id: NodeId): void {
+    this.#simulation.cluster.crash(id);
+    this.#simulation.cluster.start(id);
+    for (const envelope of this.#delayed.get(id) ?? []) if (this.#happens(PERCENT.late)) this.#deliver(envelope);
   }
 
   /** The other nodes hear from the side, and begin to catch up. */
@@ -210,7 +235,7 @@ class PhaseRun<S extends Signature> {
     const { cluster } = this.#simulation;
     const { faults } = this.#phase;
     for (let count = 0; count < MESSAGES_MAX; count++) {
-      if (cluster.inFlight.length === 0) this.#simulation.write();
+      if (cluster.inFlight.length === 0) this.#write(isOver);
       const next = this.#happens(faults.reorder) ? this.#choose(cluster.inFlight) : cluster.inFlight[0];
       if (next === undefined || isOver()) break;
       cluster.remove(next);
@@ -219,11 +244,29 @@ class PhaseRun<S extends Signature> {
         this.#delay(next);
       } else {
         this.#allowed.set(next.to, allowed - 1);
+        if (this.#happens(faults.compact)) this.#compact(next.to);
         this.#deliver(next);
         this.#disturb(next);
       }
     }
     this.#simulation.hear();
+  }
+
+  /** Slow disks write single steps, and only until a message leaves. So `persisted` often has an earlier state than the memory. */
+  #write(isOver: () => boolean): void {
+    const { cluster } = this.#simulation;
+    if (!this.#happens(this.#phase.faults.slowDisk)) return this.#simulation.write();
+    while (cluster.inFlight.length === 0 && !isOver()) {
+      const node = this.#choose(cluster.nodes.filter(({ life }) => life !== null && life.unwritten.length > 0));
+      if (node === undefined) return;
+      cluster.persist(node.id);
+    }
+  }
+
+  /** A compaction is a write that can come between any two messages. */
+  #compact(id: NodeId): void {
+    this.#simulation.hear();
+    this.#simulation.request(id, { type: "compact", keep: this.#next() % 3 });
   }
 
   #delay(envelope: Envelope<S>): void {

@@ -7,6 +7,7 @@ import { choose, perform } from "../schedule.ts";
 import { Acknowledged } from "./acknowledged.ts";
 import { Clients } from "./clients.ts";
 import { keepsCommitted } from "./committed.ts";
+import { Delivered } from "./delivered.ts";
 import type { Asked, CommonAsked, OrderEvent } from "./events.ts";
 import { LogProperties } from "./log-properties.ts";
 import { demand } from "./subject.ts";
@@ -246,6 +247,7 @@ export class Simulation<S extends Signature> {
   #watched(members: readonly (readonly [NodeId, S["config"]])[]): Calls<S> {
     const { protocol, view } = this.#subject;
     const acknowledged = new Acknowledged(view);
+    const delivered = this.#subject.mayLoseDelivered === true ? null : new Delivered<S>();
     const idOf = (config: S["config"]): NodeId => {
       const [id] = members.find(([, own]) => own === config) ?? [];
       if (id === undefined) throw new Error("This configuration belongs to no node.");
@@ -258,6 +260,7 @@ export class Simulation<S extends Signature> {
         const step = protocol.start(config, durable);
         this.#properties?.start(idOf(config), config, durable, step.state);
         this.#watcher.onStart?.(config, step);
+        delivered?.onLog(idOf(config), view.log(step.state.durable), this.#cluster?.outputs ?? []);
         this.#see(null, null, step);
         return step;
       },
@@ -269,6 +272,8 @@ export class Simulation<S extends Signature> {
         this.#properties?.step(idOf(config), config, state, step.state);
         demand(keepsCommitted(view, state, step.state), "committedStays", `${idOf(config)} changes a committed entry`);
         acknowledged.onStep(idOf(config), step.state, this.#cluster?.nodes ?? []);
+        const log = view.log(step.state.durable);
+        if (log !== view.log(state.durable)) delivered?.onLog(idOf(config), log, this.#cluster?.outputs ?? []);
         return step;
       },
     };

@@ -50,6 +50,8 @@ export interface OrderSubject<S extends Signature> {
   readonly protocol: Protocol<S>;
   readonly timers: { readonly [T in S["timer"]]: TimerUse };
   readonly view: LogView<S>;
+  /** Whether a restart may lose delivered commands, so that `deliveredStays` is not checked. */
+  readonly mayLoseDelivered?: boolean;
   /** A common request in the protocol's own type: the identity. */
   request(request: TotalOrderRequest): S["request"];
   /** The requests that only this protocol has, with their frequencies. Broadcasts have 12. */
