@@ -14,7 +14,7 @@ import type { NodeId } from "../protocol.ts";
 import { isSame } from "../plain/same.ts";
 import { enterEpoch } from "./reconfiguration.ts";
 import { enterView } from "./roles.ts";
-import type { Behind, Config, View, VrState, VrStep } from "./types.ts";
+import type { Behind, Config, View, VrEffect, VrState, VrStep } from "./types.ts";
 import { areNumbersPossible } from "./validation.ts";
 import { doViewChange } from "./view-change.ts";
 
@@ -23,7 +23,18 @@ export function onEarlierEpoch(config: Config, state: VrState, from: NodeId, mes
   if (message.type !== "getState") return { state, effects: [send(config, state, from, { type: "startEpoch" })] };
   const { commitNumber } = state.volatile;
   if (!areNumbersPossible(config, message) || message.after >= commitNumber) return unchanged(state);
-  return sendLog(config, state, from, message, commitNumber);
+  const step = sendLog(config, state, from, message, commitNumber);
+  return { ...step, effects: step.effects.map(inViewOfSnapshot) };
+}
+
+/**
+ * A node that recovers, or was replaced, may have a snapshot of a view that it has not entered. Its chunks name that view, or the receiver
+ * would drop them as impossible, and might ask this node again without end.
+ */
+function inViewOfSnapshot(effect: VrEffect): VrEffect {
+  return effect.type === "send" && effect.message.type === "newSnapshot"
+    ? { ...effect, message: { ...effect.message, view: Math.max(effect.message.view, effect.message.indexView) } }
+    : effect;
 }
 
 /** This node is behind. */
