@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { Walk } from "../explore/walk.ts";
 import { model, value } from "../model/model.ts";
 import { naiveCluster } from "../naive/cluster.ts";
 import { open, run } from "../run.ts";
@@ -155,6 +156,7 @@ describe("a wrong prefix", () => {
     ["the nodes still answer each other after 1000 messages", [{ node: "ann", timeout: "play" }, { deliver: "all" }]],
   ])("ends the run: %s", async (reason, prefix) => {
     const subject = after(prefix, { network: { order: "fifo" } });
+    expect(() => new Walk(open(subject), true)).toThrow(reason);
     await expect(run(subject)).rejects.toThrow(`prefix[1] can't happen: ${reason}`);
     await expect(simulate(subject, { runsMax: 1 })).rejects.toThrow(`prefix[1] can't happen: ${reason}`);
   });

@@ -135,7 +135,7 @@ export class Walk {
         else if (this.#isExcluded(here)) obstacles.push("The constraint excludes this state: the search ends here.");
         else system.successors(sink);
       } catch (error) {
-        if (here === null && error instanceof SubjectError) throw error;
+        if (here === null && error instanceof SubjectError && error.isUnusable) throw error;
         // The steps found before are still possible.
         obstacles.push(errorText(error));
       }
