@@ -31,6 +31,16 @@ describe.each([
     expect(stepAfter(learner, asked(1), asked(1, 3)).effects).toEqual([]);
   });
 
+  test("from a node with the other setting of `preVote`, a learner asks before it begins a term", () => {
+    expect(stepAfter({ ...learner, preVote: !preVote }, asked(1)).state.volatile.role.type).toBe("preCandidate");
+  });
+
+  test("a learner whose loss of its vote is not committed waits for its own timer", () => {
+    const voter = configWith({ preVote });
+    const demoted = disk([...entriesOf([1]), { type: "configuration", term: 2, configuration: learner.bootstrap }]);
+    expect(afterIn(voter, started(demoted, voter), asked(1)).state.volatile.role.type).toBe("follower");
+  });
+
   test.each([
     ["a learner with the same log", learner, [asked(2)]],
     ["a learner in a later term", learner, [asked(1, 1)]],
