@@ -247,6 +247,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     ...given,
     heard,
     place,
+    peers: () => transport,
     log,
     voters: () => member?.view.voters ?? [],
     onAdmitted: () => {

@@ -51,6 +51,8 @@ export type AdmissionOptions = {
   readonly onUnable: () => void;
   /** Called if a restored directory continues although this member has another history. */
   readonly onOldMember: (member: MemberId) => void;
+  /** Called when this member has found the birth mark of a restored history in its log. */
+  readonly onMarked?: () => void;
   /** Called if this member can't take part with this directory. */
   readonly onRefused: (error: Error) => void;
 };
@@ -171,7 +173,9 @@ export class Admission {
    * name, so no other history has the same mark. `isFirst` if there were no members before.
    */
   onFounded(origin: string, isFirst: boolean): void {
-    if (this.#record.mark === null && (isFirst || this.isUnmarked)) this.#change({ mark: origin });
+    const { isUnmarked } = this;
+    if (this.#record.mark === null && (isFirst || isUnmarked)) this.#change({ mark: origin });
+    if (isUnmarked) this.#options.onMarked?.();
   }
 
   get #firstVoters(): readonly MemberId[] {

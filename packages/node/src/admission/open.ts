@@ -88,6 +88,7 @@ export function openAdmission(given: {
   readonly heard: HeardDirectories;
   /** As for `openHeard`. */
   readonly place: () => string;
+  readonly peers: () => Pick<Peers, "ask" | "status"> | null;
   readonly log: PeerLog;
   readonly voters: () => readonly MemberId[];
   readonly onAdmitted: () => void;
@@ -116,7 +117,7 @@ export function openAdmission(given: {
   let hasWarned = false;
   let loggedLists = "";
   let loggedMissing = "";
-  return new Admission({
+  const admission: Admission = new Admission({
     self: identity.memberId,
     dataDir,
     protocol: identity.protocol,
@@ -171,6 +172,17 @@ export function openAdmission(given: {
           "the other's data are later, stop all before clients write, and restore all from a snapshot of that member",
       );
     },
+    onMarked: () => spreadMark(admission, given.peers(), log),
     onRefused,
   });
+  return admission;
+}
+
+/** A snapshot does not contain the mark. A member that gets one instead of the entry would make a second mark when it leads. */
+function spreadMark(admission: Admission, peers: Pick<Peers, "ask" | "status"> | null, log: PeerLog): void {
+  for (const { peer } of peers?.status() ?? []) {
+    peers?.ask(peer, admission.question(), EXCHANGE_MS).catch((error: unknown) => {
+      log.debug({ peer, reason: errorText(error) }, "a member will get the history's mark with the next connection");
+    });
+  }
 }
