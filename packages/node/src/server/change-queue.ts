@@ -11,7 +11,7 @@ import type { StoreCommand } from "../store/types.ts";
 import type { ChangeAnswer, MembershipChange } from "./member-words.ts";
 
 /**
- * The command of an allowed change comes within `requestTimeoutMs`, or never. A change waits for the previous one for half of
+ * The command of an allowed change is awaited for `requestTimeoutMs`. A change waits for the previous one for half of
  * that time.
  */
 export type ChangeQueueOptions = { readonly clock: Clock; readonly requestTimeoutMs: number };
