@@ -3,10 +3,16 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
+const MODEL = "fixed-leader/late-messages:failover";
 
-test("the report and the JSON of a model say that its search began after a prefix", () => {
-  const command = ["packages/checker/bin/check.mjs", "run", "fixed-leader/late-messages:failover", "--json"];
-  const { stdout, stderr } = spawnSync(process.execPath, command, { cwd: ROOT, encoding: "utf8" });
-  expect(JSON.parse(stdout)).toMatchObject({ verdict: "holds", prefix: true });
-  expect(stderr).toContain("The search began after the prefix, whose own states were not checked.");
+const check = (...words: string[]) =>
+  spawnSync(process.execPath, ["packages/checker/bin/check.mjs", ...words], { cwd: ROOT, encoding: "utf8" });
+
+test.each([
+  ["run", "holds", []],
+  ["simulate", "incomplete", ["--runs", "1"]],
+])("the report and the JSON of %s say that it began after a prefix", (command, verdict, flags) => {
+  const { stdout, stderr } = check(command, MODEL, "--json", ...flags);
+  expect(JSON.parse(stdout)).toMatchObject({ verdict, prefix: true });
+  expect(stderr).toContain("began after the prefix, whose own states were not checked.");
 });

@@ -1,9 +1,10 @@
 /** The steps of a cluster before its initial state: all nodes start, and then the prefix is played. */
 
-import type { Signature } from "@quorate/core";
+import type { Plain, Signature } from "@quorate/core";
 import { didYouMean } from "@quorate/core/words";
 import { SubjectError } from "../subject-error.ts";
-import { callTwice, internResult } from "../values/purity.ts";
+import { isEqual } from "../values/equal.ts";
+import { callTwice, internResult, SpecError } from "../values/purity.ts";
 import type { Happening, Local } from "./local.ts";
 import { NEXT, NOTHING_HAPPENS, RECORD, SENDS_FROM, SENDS_TO } from "./outcomes.ts";
 import type { MessageFilter, PrefixStep } from "./prefix.ts";
@@ -24,12 +25,14 @@ export class FirstSteps {
   /** Oldest first. */
   inFlight: number[] = [];
   readonly #system: ClusterSystem;
+  readonly #beforeStart: readonly number[];
   /** The current step, for errors. */
   #place = "prefix";
 
   /** @param locals those before the start, with the disks */
   constructor(system: ClusterSystem, locals: readonly number[], histories: number) {
     this.#system = system;
+    this.#beforeStart = locals;
     this.locals = [...locals];
     this.histories = histories;
   }
@@ -42,8 +45,14 @@ export class FirstSteps {
     this.#flush();
     for (const [index, step] of prefix.entries()) {
       this.#place = `prefix[${index}]`;
-      this.#take(step);
-      this.#flush();
+      try {
+        this.#take(step);
+        this.#flush();
+      } catch (error) {
+        // No trace shows how the function got its input.
+        if (error instanceof SpecError) error.message += `\n  in ${this.#place}${this.#disksText()}`;
+        throw error;
+      }
     }
   }
 
@@ -169,8 +178,17 @@ export class FirstSteps {
       : `In flight: ${texts.join(", ")}${more > 0 ? `, and ${more} more` : ""}`;
   }
 
+  /** Names the disk that each node began with, if it has several. */
+  #disksText(): string {
+    const texts = Object.entries(this.#system.options.nodes).flatMap(([name, { disks = [] }], node) => {
+      const { disk } = this.#system.tableOf(node).value(this.#beforeStart[node] as number) as { readonly disk: Plain };
+      return disks.length > 1 ? [`disks[${disks.findIndex((other) => isEqual(other, disk))}] of ${name}`] : [];
+    });
+    return texts.length === 0 ? "" : ` with ${texts.join(" and ")}`;
+  }
+
   #fail(reason: string): never {
-    throw new SubjectError(`${this.#place} can't happen: ${reason}`, true);
+    throw new SubjectError(`${this.#place} can't happen${this.#disksText()}: ${reason}`, true);
   }
 }
 

@@ -10,9 +10,9 @@ import { failureOf } from "../testing/failure.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { prefixRules, withPrefix } from "../testing/random-prefix.ts";
 import { scriptedCluster, send, set } from "../testing/scripted.ts";
-import type { ScriptedOptions } from "../testing/scripted.ts";
+import type { Scripted, ScriptedOptions } from "../testing/scripted.ts";
 import { successorsOf } from "../trace/trace.ts";
-import type { Cluster } from "./cluster.ts";
+import type { Cluster, ClusterNode } from "./cluster.ts";
 
 /** When her timer fires, ann sends z and then a. Bob answers z with y, and sets his alarm. */
 const SCRIPTS = {
@@ -159,6 +159,21 @@ describe("a wrong prefix", () => {
     expect(() => new Walk(open(subject), true)).toThrow(reason);
     await expect(run(subject)).rejects.toThrow(`prefix[1] can't happen: ${reason}`);
     await expect(simulate(subject, { runsMax: 1 })).rejects.toThrow(`prefix[1] can't happen: ${reason}`);
+  });
+
+  test("names the disks that it does not fit", async () => {
+    const { ann, bob } = after([]).options.nodes as Record<"ann" | "bob", ClusterNode<Scripted>>;
+    const start: typeof bob.protocol.start = (_, disk) => bob.protocol.start(disk ? {} : { start: [set("go")] }, disk);
+    const nodes = { ann, bob: { ...bob, protocol: { ...bob.protocol, start }, disks: [false, true] } };
+    await expect(run(after([{ node: "bob", timeout: "go" }], { nodes }))).rejects.toThrow(
+      "prefix[0] can't happen with disks[1] of bob: bob has no running timer go",
+    );
+  });
+
+  test("names the step in which a protocol fails", async () => {
+    const scripts = { ...SCRIPTS, bob: { z: [send("cyn", "y")] } };
+    const { message } = failureOf(await run(scriptedCluster(scripts, { prefix: [go, { deliver: "all" }] })));
+    expect(message).toMatch(/cyn.*\n {2}in prefix\[1\]$/s);
   });
 
   test("names a filter that returns nothing", async () => {

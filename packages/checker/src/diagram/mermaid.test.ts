@@ -33,3 +33,9 @@ test("a trace becomes a sequence diagram, in which names can't be mistaken for M
   Note over l0,l1: It breaks.<br/>Again.
 `);
 });
+
+test("a node that a prefix has stopped is marked, since no step shows it", () => {
+  const nodes = { ada: { durable: null, volatile: null }, bob: { status: "stopped", disk: null } };
+  const text = mermaidText(diagramOf([{ action: null, state: { nodes, network: [] } }], null));
+  expect(text.match(/Note.*from the start/g)).toEqual(["Note over l1: down from the start"]);
+});

@@ -4,11 +4,14 @@ import { contentText } from "./columns.ts";
 import type { Arrow, Diagram, DiagramStep } from "./diagram.ts";
 
 export function mermaidText(diagram: Diagram): string {
-  const { lanes, steps, finding, loop } = diagram;
+  const { lanes, spans, steps, finding, loop } = diagram;
   const everywhere = lanes.length > 1 ? `l0,l${lanes.length - 1}` : "l0";
   const lines = [
     "sequenceDiagram",
     ...lanes.map(({ name, kind }, at) => `${kind === "client" ? "actor" : "participant"} l${at} as ${escaped(name)}`),
+    ...spans
+      .filter(({ kind, first }) => kind !== "apart" && first === 0)
+      .map(({ kind, lane }) => `Note over l${lane}: ${kind} from the start`),
     ...steps.flatMap((step, at) => [
       // The steps after this state repeat.
       ...(loop !== null && at === loop + 1 ? ["loop again and again"] : []),

@@ -20,7 +20,8 @@ export function reportModelLine(
   const expected = expect?.property !== undefined && exitCode === EXIT.ok;
   const verdict = expected ? `${expect.property} breaks, as expected` : result.verdict;
   const hasOwnCounts = result.reduction !== null && !result.reduction.isCounted;
-  const counts = `${count(result.distinct)} distinct, ${count(result.generated)} generated, depth ${result.depth}${hasOwnCounts ? ", reduced" : ""}`;
+  const remarks = `${hasOwnCounts ? ", reduced" : ""}${result.hasPrefix === true ? ", after a prefix" : ""}`;
+  const counts = `${count(result.distinct)} distinct, ${count(result.generated)} generated, depth ${result.depth}${remarks}`;
   console.report(`${mark}  ${title.padEnd(58)} ${verdict}  ${colors.dim(`${counts}, ${result.seconds.toFixed(2)} s`)}`);
   for (const difference of differences) console.report(colors.red(`        ${difference}`));
   for (const note of unjudgedNotes(result)) console.report(colors.dim(`        ${note}`));

@@ -27,6 +27,8 @@ export function reportSimulation(console: Console, result: SimulationResult, com
     `  ${seconds.toFixed(2)} s, ${count(Math.round(steps / Math.max(seconds, 1e-3)))} steps a second; ` +
       `${count(runs)} runs ended, ${count(steps)} steps, ${count(distinct)} distinct states`,
   );
+  if (result.hasPrefix === true)
+    console.report("  The runs began after the prefix, whose own states were not checked.");
   for (const sentence of result.warnings ?? []) console.report(colors.yellow(`  Warning: ${sentence}`));
   if (found === null) {
     console.report(
@@ -69,7 +71,7 @@ export function simulationJson(
   spec: string,
   model: string,
   parameters: ParameterValues,
-  { runs, steps, distinct, seconds, properties, failure, found, coverage, warnings }: SimulationResult,
+  { runs, steps, distinct, seconds, properties, failure, found, coverage, warnings, hasPrefix }: SimulationResult,
   traceFiles: ReadonlyMap<string, string>,
   pictures: ReadonlyMap<string, object>,
 ): string {
@@ -91,6 +93,7 @@ export function simulationJson(
     ...(found === null ? {} : { seed: found.seed }),
     ...(failure === null ? {} : { error: failure.error.message }),
     coverage,
+    ...(hasPrefix === true ? { prefix: true } : {}),
     ...(warnings === undefined ? {} : { warnings }),
   });
 }

@@ -1,8 +1,10 @@
 import { expect, test } from "vitest";
 import { model, value } from "../model/model.ts";
 import { run } from "../run.ts";
+import { scriptedCluster } from "../testing/scripted.ts";
 import { collected } from "./console.ts";
-import { reportActions } from "./text.ts";
+import { reportModelLine } from "./model-line.ts";
+import { reportActions, reportTrace } from "./text.ts";
 
 function fail(): never {
   throw new Error("no step");
@@ -26,4 +28,14 @@ test.each<[string, boolean, () => { readonly n: number } | undefined]>([
   const text = collected((console) => reportActions(console, result)).join("\n");
   expect(text).toContain("second");
   expect(text.includes("never enabled")).toBe(isMarked);
+});
+
+test.each([true, false])("a trace and the gate's line name a prefix: %s", async (isNamed) => {
+  const prefix = isNamed ? [{ stop: "bob" }] : [];
+  const result = await run(scriptedCluster({ bob: {} }, { prefix, eventually: {}, always: { never: () => false } }));
+  const lines = collected((console) => {
+    reportTrace(console, result);
+    reportModelLine(console, "a model", null, result, { exitCode: 12, differences: [] });
+  });
+  expect(lines.filter((line) => line.includes("prefix"))).toHaveLength(isNamed ? 2 : 0);
 });

@@ -66,14 +66,15 @@ function plural(n: number, noun: string): string {
 }
 
 /** Prints the counterexamples or the failure, if there are any. */
-export function reportTrace(console: Console, result: Pick<RunResult, "properties" | "failure">): void {
+export function reportTrace(console: Console, result: Pick<RunResult, "properties" | "failure" | "hasPrefix">): void {
   const { colors } = console;
+  const heading = result.hasPrefix === true ? "\nThis run begins after the model's prefix.\n" : "";
   for (const violated of result.properties) {
     if (violated.verdict !== "violated" || violated.trace === null) continue;
     if (violated.trace.length > LONG_TRACE) {
       console.report(colors.red(`${violated.name} is violated after ${plural(violated.trace.length - 1, "step")}:`));
     }
-    console.report("");
+    console.report(heading);
     reportSteps(console, violated.trace);
     console.report(colors.red(colors.bold(violationText(violated, violated.trace.length))));
     if (violated.misfit !== undefined) console.report(`\n${misfitText(violated.misfit)}\n`);
@@ -81,7 +82,7 @@ export function reportTrace(console: Console, result: Pick<RunResult, "propertie
   if (result.failure !== null) {
     const { error, trace, isAmongThreads } = result.failure;
     if (trace.length > 0) {
-      console.report("");
+      console.report(heading);
       reportSteps(console, trace);
     }
     const early = isAmongThreads === true ? "After some steps (shown without --workers), " : "At the start, ";

@@ -13,6 +13,7 @@ import type { Model } from "../model/model.ts";
 import { oddOptionsOf } from "../odd-options.ts";
 import { keyOf } from "../properties.ts";
 import type { PropertyId } from "../properties.ts";
+import { hasPrefix } from "../cluster/prefix.ts";
 import { NO_PROPERTIES } from "../report/warnings.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 import { open, SubjectError } from "../run.ts";
@@ -63,6 +64,8 @@ export interface SimulationResult extends SimulationProgress {
   readonly coverage: readonly Coverage[];
   /** Sentences on why these runs may show less than they seem to. Absent if there is none, or if something broke. */
   readonly warnings?: readonly string[];
+  /** Present if the runs began after a cluster's prefix. */
+  readonly hasPrefix?: true;
 }
 
 const STEPS_MAX = 500;
@@ -142,6 +145,7 @@ export async function simulateWith(
   return {
     ...progress(),
     ...(warnings.length === 0 ? {} : { warnings }),
+    ...(subject.kind === "cluster" && hasPrefix(subject.options) ? { hasPrefix: true } : {}),
     properties,
     failure: fault?.type === "failed" ? { error: fault.error, trace: trace ?? [] } : null,
     found: fault === null ? null : { seed: runs.seed, steps: path.length - 1 },
