@@ -47,4 +47,14 @@ export default mutants([
     parameters: { order: "paxos-rounds", nodes: 1, proposers: 1, reproposals: 1, heartbeats: 1, crashes: 1 },
     property: "decisionsStable",
   },
+  {
+    id: "only-proposers-decide",
+    about: "A node without a proposal of its own never decides.",
+    source: "Chandra and Toueg 1996, termination of consensus",
+    file: firstDelivery,
+    find: `return first === undefined ?`,
+    replace: `return first === undefined || state.volatile.proposal === null ?`,
+    parameters: { nodes: 2, proposers: 1, claim: "progress" },
+    property: "termination",
+  },
 ]);

@@ -13,4 +13,14 @@ export default mutants([
     parameters: { protocol: "paxos" },
     property: "bivalence",
   },
+  {
+    id: "one-too-many",
+    about: "A node waits for one more value than there are nodes.",
+    source: "Fischer, Lynch and Paterson 1985: some process decides",
+    file: "spec.ts",
+    find: `nodes: names, needed }`,
+    replace: `nodes: names, needed: needed + 1 }`,
+    parameters: { protocol: "wait-for-all" },
+    property: "termination",
+  },
 ]);

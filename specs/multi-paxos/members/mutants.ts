@@ -48,5 +48,15 @@ export default mutants([
     parameters: { first: 3, change: "n3 stays alone", order: "fifo" },
     property: "nextEpochLed",
   },
+  {
+    id: "one-acceptor",
+    about: "One acceptor is enough to choose a slot.",
+    source: "Lamport 2001, section 2.2",
+    file: "../../../packages/core/src/multi-paxos/chosen.ts",
+    find: `ends[majorityOf(config) - 1]`,
+    replace: `ends[0]`,
+    parameters: { first: 3, change: "n3 stays alone", order: "fifo" },
+    property: "deliveredIsDurable",
+  },
   ...guardMutants,
 ]);

@@ -139,5 +139,15 @@ export default mutants([
     parameters: { earlier: "snapshot", compactThrough: 4, heartbeats: 1, member: true, ticks: 2, order: "fifo" },
     property: "snapshotsWhole",
   },
+  {
+    id: "snapshot-goes-back",
+    about: "A late snapshot replaces a newer one.",
+    source: "Ongaro and Ousterhout 2014, Figure 13, rule 5",
+    file: installSnapshot,
+    find: `if (index <= commitIndex) return`,
+    replace: `if (index === commitIndex) return`,
+    parameters: { earlier: "snapshot", duplications: 1, chunks: 1, compactThrough: 4 },
+    property: "snapshotIndexMonotonic",
+  },
   ...guardMutants,
 ]);

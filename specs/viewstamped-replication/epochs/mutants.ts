@@ -55,4 +55,14 @@ export default mutants([
     parameters: { commands: 0, disks: "lost", order: "fifo", joins: true },
     property: "joined",
   },
+  {
+    id: "half-of-group",
+    about: "Half of a group counts as its majority.",
+    source: "Liskov and Cowling 2012, section 2.2",
+    file: "../../../packages/core/src/viewstamped-replication/config.ts",
+    find: `Math.floor(nodes.length / 2) + 1`,
+    replace: `Math.ceil(nodes.length / 2)`,
+    parameters: { order: "fifo" },
+    property: "committedIsDurable",
+  },
 ]);

@@ -269,5 +269,15 @@ export default mutants([
     parameters: { begin: "compacted", commands: 0, reads: 1, clients: 3, order: "fifo" },
     property: "linearizableReads",
   },
+  {
+    id: "current-epoch-forgotten",
+    about: "A node that accepts a new epoch forgets its current one.",
+    source: "Junqueira, Reed and Serafini 2011, phase 1",
+    file: history,
+    find: `acceptedEpoch: epoch, currentEpoch,`,
+    replace: `acceptedEpoch: epoch, currentEpoch: 0,`,
+    parameters: { begin: "committed", commands: 0, order: "fifo" },
+    property: "epochOrder",
+  },
   ...guardMutants,
 ]);

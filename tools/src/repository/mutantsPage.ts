@@ -9,7 +9,7 @@ const FILE = "specs/mutants.md";
 
 const INTRODUCTION = `# The bug zoo
 
-Each mutant puts one documented bug into the shipping source, in memory, and the property beside it must catch it. \`npx quorate-check mutants\`
+Each mutant puts one bug into the shipping source or a model, in memory, and the property beside it must catch it. \`npx quorate-check mutants\`
 runs them all; \`npx quorate-check mutants raft/election --only 4 --show\` prints the counterexample of one. An id is only a name. A suffix, as
 in \`2-term\`, marks another edit for the same bug. \`npm run fix\` writes this page from the specs' \`mutants.ts\`.
 
