@@ -98,21 +98,8 @@ function bare(source: string): string {
   return source.replaceAll(/^\s*\/\/.*$/gm, "").replaceAll(/\s+/g, "");
 }
 
-/** The whole set runs with `npx quorate-check mutants raft --guards`; these take a second. */
-test.each([
-  "raft/membership",
-  "raft/snapshot",
-  "fixed-leader/failover",
-  "multi-paxos/late-messages",
-  "multi-paxos/members",
-  "multi-paxos/slots",
-  "viewstamped-replication/late-messages",
-  "viewstamped-replication/views",
-  "zab/epochs",
-  "zab/late-messages",
-  "zab/membership",
-])("the guard mutants of %s are caught", (spec) => {
-  const { stdout, status } = spawnSync(process.execPath, [CHECK, "mutants", spec, "--guards"], {
+test("all guard mutants are caught", () => {
+  const { stdout, status } = spawnSync(process.execPath, [CHECK, "mutants", "--guards"], {
     cwd: ROOT,
     encoding: "utf8",
   });
