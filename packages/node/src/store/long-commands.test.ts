@@ -1,7 +1,10 @@
 /** Long commands pause, so that a member can do other work in between. */
 
+import { setImmediate } from "node:timers/promises";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
-import { SLICE_KEYS } from "./slices.ts";
+import { SLICE_KEYS, whole } from "./slices.ts";
 import { workOut } from "./long-commands.ts";
 import { after, run } from "./testing/run.ts";
 import { del, get, ifVersion, put, txn } from "./testing/requests.ts";
@@ -62,4 +65,42 @@ test.each([
 test("a transaction tells how much it keeps, also of single keys", () => {
   const kept = [...workOut(mixed, txn(each(60, (at) => get(`large/${at}`))))];
   expect(kept.reduce((sum: number, bytes) => sum + (bytes ?? 0), 0) / LARGE_BYTES).toBeCloseTo(60, 0);
+});
+
+test("reads and a change that are prepared together are not computed again", () => {
+  let looks = 0;
+  const watched = new Proxy(after(put("a", "1")), {
+    get: (target, field: keyof typeof state) => {
+      if (field === "current") looks += 1;
+      return target[field];
+    },
+  });
+  const commands = [txn([get("a")]), del("a"), txn([get("b")])];
+  for (const command of commands) whole(workOut(watched, command));
+  looks = 0;
+  for (const command of commands) run(watched, command);
+  expect(looks).toBe(0);
+});
+
+test("a prepared result is only for its command and its state", () => {
+  const [before, read] = [after(put("a", "1")), txn([get("a")])];
+  for (const command of [del("a"), read]) whole(workOut(before, command));
+  expect(run(before, del("b")).results).toMatchObject([{ value: { deleted: 0 } }]);
+  expect(run(after(), read).results).toMatchObject([{ value: { responses: [{ count: 0 }] } }]);
+});
+
+setFlagsFromString("--expose-gc");
+const collectGarbage = runInNewContext("gc") as () => void;
+
+test("commands that were prepared but not carried out keep no store in memory", async () => {
+  const log = [del("a"), txn([put("a", "2"), get("a")])];
+  const stores = log.map((command) => {
+    const before = after(put("a", "1"));
+    whole(workOut(before, command));
+    return new WeakRef(before);
+  });
+  // The target of a new reference stays until the end of the turn.
+  await setImmediate();
+  collectGarbage();
+  expect(stores.map((store) => store.deref())).toEqual(log.map(() => undefined));
 });

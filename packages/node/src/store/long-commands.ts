@@ -5,7 +5,7 @@ import type { OnStep } from "./leases.ts";
 import { whole } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { Applied, StoreState } from "./state.ts";
-import { onDeleteRange, onTxn } from "./txn.ts";
+import { mayWrite, onDeleteRange, onTxn } from "./txn.ts";
 import type { StoreCommand } from "./types.ts";
 
 type LongCommand = Extract<StoreCommand, { readonly type: "deleteRange" | "txn" | "leaseRevoke" | "leaseExpire" }>;
@@ -21,22 +21,35 @@ export function isLong(command: StoreCommand): command is LongCommand {
   return Object.hasOwn(LONG, command.type);
 }
 
-/** Results computed in advance, with the states for which they are valid. */
-const known = new WeakMap<StoreCommand, { readonly before: StoreState; readonly applied: Applied }>();
+/** A result computed in advance, with the state and the command for which it is valid. */
+type Known = { readonly before: StoreState; readonly command: LongCommand; readonly applied: Applied };
+
+const known = new WeakMap<StoreState | LongCommand, Known>();
+
+/**
+ * What keeps a result in memory until it is used. That of a change may never be, as when a session repeats it, and the command stays in
+ * the log. So the state keeps only the last one. Reads are not in the log, and several may be prepared at a time.
+ */
+function ownerOf(state: StoreState, command: LongCommand): StoreState | LongCommand {
+  return command.type === "txn" && !mayWrite(command) ? command : state;
+}
 
 /**
  * Computes the result of a command, with pauses in which the caller can do other work. `storeMachine.apply` then uses it for
  * the same command and state.
  */
 export function* workOut(state: StoreState, command: StoreCommand, onStep?: OnStep): Slices<void> {
-  if (isLong(command)) known.set(command, { before: state, applied: yield* slicesOf(state, command, onStep) });
+  if (!isLong(command)) return;
+  const applied = yield* slicesOf(state, command, onStep);
+  known.set(ownerOf(state, command), { before: state, command, applied });
 }
 
 /** The result of a command, whether it was computed in advance or not. */
 export function worked(state: StoreState, command: LongCommand): Applied {
-  const found = known.get(command);
-  known.delete(command);
-  return found?.before === state ? found.applied : whole(slicesOf(state, command));
+  const owner = ownerOf(state, command);
+  const found = known.get(owner);
+  known.delete(owner);
+  return found?.before === state && found.command === command ? found.applied : whole(slicesOf(state, command));
 }
 
 function slicesOf(state: StoreState, command: LongCommand, onStep?: OnStep): Slices<Applied> {
