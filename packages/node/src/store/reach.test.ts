@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { range } from "./range.ts";
 import { reachOf } from "./reach.ts";
-import { del, get, put } from "./testing/requests.ts";
-import { after } from "./testing/run.ts";
+import { del, get, put, txn } from "./testing/requests.ts";
+import { after, run } from "./testing/run.ts";
 import { LEAF_BYTES_MAX } from "./tree/node.ts";
 
 const LARGE = "v".repeat(1_000_000);
@@ -26,4 +26,26 @@ test("no range has much more than its estimate, at any revision", () => {
     expect(bytes).toBeLessThanOrEqual(reachOf(state, op) + 2 * LEAF_BYTES_MAX);
   });
   fc.assert(property, { numRuns: 500 });
+});
+
+test.each([
+  ["an order", txn([get("a", "z", { limit: 2, sortTarget: "mod" })])],
+  ["a deletion", txn([del("a", "c"), get("a", "z", { limit: 1 })])],
+  ["nested deletions", txn([del("a"), txn([del("b")]), txn([get("a", "z", { limit: 1 })])])],
+])("a large value counts if %s can bring it within a limit", (_what, op) => {
+  const state = after(put("c", LARGE), put("a", "1"), put("b", "1"));
+  expect(JSON.stringify(run(state, op).results).length).toBeGreaterThan(LARGE.length);
+  expect(reachOf(state, op)).toBeGreaterThan(LARGE.length);
+});
+
+test("a limit still bounds the estimate, but not below the first keys", () => {
+  const small = ["a", "b", "c", "d"].map((key) => put(key, "1"));
+  const state = after(...small, put("v", LARGE), put("w", LARGE), put("x", LARGE.repeat(3)));
+  const ops = [
+    get("a", "z", { limit: 4 }),
+    txn([del("a"), get("a", "z", { limit: 3 })]),
+    txn([del("a", "e"), get("d", "z", { limit: 1 })]),
+    get("x", "z", { limit: 1 }),
+  ];
+  expect(ops.map((op) => Math.floor(reachOf(state, op) / LARGE.length))).toEqual([0, 0, 1, 3]);
 });

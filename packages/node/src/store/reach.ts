@@ -44,8 +44,9 @@ export function isCrowdedFor(state: StoreState, command: StoreCommand): boolean 
 
 /** The approximate size in bytes, or more, O(log n) for each operation. */
 export function reachOf(state: StoreState, op: StoreOp): number {
+  const deleted = opsIn(op).reduce((sum, one) => sum + (one.type === "deleteRange" ? countNow(state, one) : 0), 0);
   // With more large deletions, the command itself has to finish some of them.
-  return reachWithin(state, op, largeDeletionsIn(state, op) <= UNFINISHED_MAX) + ownBytesRead(op);
+  return reachWithin(state, op, largeDeletionsIn(state, op) <= UNFINISHED_MAX, deleted) + ownBytesRead(op);
 }
 
 /** How much of its own puts a transaction reads, each as often as it does. */
@@ -77,19 +78,22 @@ function rangeDeletionsIn(op: StoreOp): number {
   return [...op.success, ...op.failure].reduce((all, one) => all + rangeDeletionsIn(one), 0);
 }
 
-/** @param isLeft whether large deletions are left for later */
-function reachWithin(state: StoreState, op: StoreOp, isLeft: boolean): number {
+/**
+ * @param isLeft whether large deletions are left for later
+ * @param deleted the most keys that the whole command deletes
+ */
+function reachWithin(state: StoreState, op: StoreOp, isLeft: boolean, deleted: number): number {
   switch (op.type) {
     case "put":
       // The former value moves to the history.
       return bytesOf(keyOf(state, op.key)) * (op.ignoreValue ? 2 : 1);
     case "range":
-      return op.countOnly ? 0 : bytesRead(state, op);
+      return op.countOnly ? 0 : bytesRead(state, op, deleted);
     case "deleteRange":
       return !op.prevKv && isLeft && isMany(state, op) ? 0 : bytesIn(state, op);
     case "txn": {
       const sum = (ops: readonly StoreOp[]): number =>
-        ops.reduce((all, one) => all + reachWithin(state, one, isLeft), 0);
+        ops.reduce((all, one) => all + reachWithin(state, one, isLeft, deleted), 0);
       return Math.max(sum(op.success), sum(op.failure));
     }
   }
@@ -100,11 +104,11 @@ export function leastBytesOf(state: StoreState, op: RangeOp): number {
   return wantsAll(op) ? bytesIn(state, op) : 0;
 }
 
-function bytesRead(state: StoreState, op: RangeOp): number {
+function bytesRead(state: StoreState, op: RangeOp, deleted: number): number {
   const isNow = op.revision <= 0;
   if (op.rangeEnd === "") return bytesOf(isNow ? keyOf(state, op.key) : keyAt(state, op.key, op.revision));
   const hasFirst = isLimitedFirst(op) || (orderOf(op) === null && !isFiltered(op));
-  if (op.limit > 0 && hasFirst && isNow) return Math.min(bytesIn(state, op), bytesOfFirstIn(state, op));
+  if (op.limit > 0 && hasFirst && isNow) return Math.min(bytesIn(state, op), bytesOfFirstIn(state, op, deleted));
   const bytes = bytesIn(state, op) + (isNow ? 0 : pastBytesIn(state, op) + segmentBytesIn(state, op));
   const most = op.limit > 0 ? Math.min(bytes, op.limit * ENTRY_BYTES_MAX) : bytes;
   return isNow && !needsValue(op) ? Math.min(most, countNow(state, op) * KEY_BYTES + keyBytesIn(state, op)) : most;
@@ -118,8 +122,12 @@ function keyBytesIn(state: StoreState, range: KeyRange): number {
   });
 }
 
-function bytesOfFirstIn({ current }: StoreState, { key, limit }: RangeOp): number {
-  return bytesOfFirst(current, rank(byKey, current, key) + limit) - bytesBefore(byKey, current, key);
+/** Later keys can take the place of the first ones: one for each deleted key, and one more that is sorted with them. */
+function bytesOfFirstIn({ current }: StoreState, op: RangeOp, deleted: number): number {
+  const end = rank(byKey, current, op.key) + op.limit;
+  const before = bytesBefore(byKey, current, op.key);
+  const withLater = bytesOfFirst(current, end + deleted + (orderOf(op) === null ? 0 : 1)) - before;
+  return Math.max(bytesOfFirst(current, end) - before, Math.min(withLater, op.limit * ENTRY_BYTES_MAX));
 }
 
 /** The size of the large values that a search for the two ends of a range may have to read, whether or not they are in it. */
