@@ -19,7 +19,7 @@ export function heldStream(
   return {
     async message(bytes) {
       await opened;
-      await handler?.message(bytes);
+      if (!isOver) await handler?.message(bytes);
     },
     end() {
       void opened.then(() => {
