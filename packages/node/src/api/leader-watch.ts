@@ -40,9 +40,9 @@ export class LeaderWatch {
     if (method.kind === "unary") return [path, method];
     const open = (stream: ServerStream, context: Parameters<typeof method.open>[1]): StreamHandler => {
       if (!requiresLeader(context)) return method.open(stream, context);
-      this.#streams.add(stream);
       const begin = (): StreamHandler => method.open(stream, context);
-      const handler = this.#isCurrent && this.#backend.leader !== null ? begin() : this.#held(stream, begin);
+      const handler =
+        this.#isCurrent && this.#backend.leader !== null ? this.#opened(stream, begin) : this.#held(stream, begin);
       const closed = (): void => {
         this.#streams.delete(stream);
         handler.closed();
@@ -52,7 +52,15 @@ export class LeaderWatch {
     return [path, { kind: "stream", open }];
   }
 
+  #opened(stream: ServerStream, begin: () => StreamHandler): StreamHandler {
+    const handler = begin();
+    // Not earlier: if `begin` throws, there is no handler whose `closed` would remove the stream.
+    this.#streams.add(stream);
+    return handler;
+  }
+
   #held(stream: ServerStream, open: () => StreamHandler): StreamHandler {
+    this.#streams.add(stream);
     if (this.#backend.leader === null) this.#onLeaderChange();
     const ready = this.#caughtUp(() => !this.#streams.has(stream));
     return heldStream(ready, open, (error) => stream.finish(statusOf(error)));

@@ -1,0 +1,31 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { fail, REQUEST_ERRORS } from "./errors.ts";
+import { LeaderWatch } from "./leader-watch.ts";
+import { TestBackend } from "./testing/backend.ts";
+import type { StreamHandler } from "./transport/transport.ts";
+
+const ignore = (): void => undefined;
+const accept = (): StreamHandler => ({ message: ignore, end: ignore, drained: ignore, closed: ignore });
+const refuse = (): StreamHandler => fail(REQUEST_ERRORS.learner);
+
+test("open streams are kept until the leader is lost, but not one that is refused when it opens", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const backend = new TestBackend();
+  const watch = new LeaderWatch(backend, 100);
+  const ended: string[] = [];
+  const begin = (name: string, open: () => StreamHandler): void => {
+    const [, method] = watch.guard(["/path", { kind: "stream", open }]);
+    if (method.kind !== "stream") throw new Error("A guard keeps the kind of its method.");
+    const stream = { send: () => true, queuedBytes: () => 0, finish: () => void ended.push(name) };
+    method.open(stream, { metadata: () => "true" });
+  };
+  // The first stream is held until the member has caught up.
+  begin("held", accept);
+  await vi.runAllTimersAsync();
+  expect(() => begin("refused", refuse)).toThrow(REQUEST_ERRORS.learner.message);
+  begin("accepted", accept);
+  backend.lead(null);
+  vi.runAllTimers();
+  expect(ended).toEqual(["held", "accepted"]);
+});
