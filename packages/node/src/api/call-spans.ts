@@ -7,7 +7,7 @@ import { codeName, CODE } from "./status.ts";
 import type { ServerStream, StreamHandler } from "./transport/transport.ts";
 
 /** Wraps a method so that each of its calls has a span. */
-export function spanned([path, method]: NamedMethod, spans: Spans): NamedMethod {
+export function spanned([path, method]: NamedMethod, spans: Pick<Spans, "call">): NamedMethod {
   if (method.kind === "unary") {
     const call: typeof method.call = async (request, context) => {
       const span = spans.call(path, (name) => context.metadata(name));
@@ -32,7 +32,13 @@ export function spanned([path, method]: NamedMethod, spans: Spans): NamedMethod 
         stream.finish(status);
       },
     };
-    const handler = span.within(() => method.open(watched, context));
+    let handler: StreamHandler;
+    try {
+      handler = span.within(() => method.open(watched, context));
+    } catch (error) {
+      span.end(errorText(error));
+      throw error;
+    }
     return {
       message: (bytes) => span.within(() => handler.message(bytes)),
       end: () => span.within(() => handler.end()),
