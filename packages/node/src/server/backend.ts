@@ -122,9 +122,11 @@ export interface Backend {
   /** Replaces a lost leader, if the protocol needs an operator for that. Resolves when there is a new one. */
   failover(): Promise<void>;
   status(): MemberStatus;
-  /** The whole store as a file in pieces; `size` is the total number of bytes. */
-  snapshot(): Promise<{ readonly size: number; readonly chunks: AsyncIterable<Uint8Array> }>;
+  snapshot(): Promise<Backup>;
 }
+
+/** The whole store at `revision`, as a file in pieces; `size` is the total number of bytes. */
+export type Backup = { readonly revision: number; readonly size: number; readonly chunks: AsyncIterable<Uint8Array> };
 
 /** A key or a value in gRPC's form, as text. */
 export function bytesOf(buffer: Uint8Array): Bytes {

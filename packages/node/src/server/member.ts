@@ -30,7 +30,7 @@ import type {
   StoreResult,
 } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
-import type { Backend, LeaseLife, MembershipResult, MemberStatus } from "./backend.ts";
+import type { Backend, Backup, LeaseLife, MembershipResult, MemberStatus } from "./backend.ts";
 import { AutoCompactor } from "./auto-compactor.ts";
 import { ChangeJudge } from "./change-judge.ts";
 import { failover } from "./failover.ts";
@@ -274,7 +274,7 @@ export class Member implements Backend {
     };
   }
 
-  async snapshot(): Promise<{ readonly size: number; readonly chunks: AsyncIterable<Uint8Array> }> {
+  async snapshot(): Promise<Backup> {
     // A store without members has not begun yet. Its snapshot would be an empty backup.
     await this.#membership.founded();
     const { store, applied } = await this.#replication.stored();

@@ -17,6 +17,7 @@ import { encode } from "../codec.ts";
 import { encodedEntriesOf, Page } from "../pages/page.ts";
 import { revisionOf, storeMachine } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
+import type { Backup } from "./backend.ts";
 
 export const MAGIC: Buffer = Buffer.from("quorate-snapshot/1\n");
 /** The length of a frame's body, and its CRC-32. */
@@ -46,19 +47,15 @@ function lengthOf(chunk: Plain): number {
 }
 
 /**
- * `store` as a file in pieces, which are created when they are needed: the caller has to pause between them. The store's pages should be on the disk. `size` is the
- * total number of bytes.
+ * `store` as a file in pieces, which are created when they are needed: the caller has to pause between them. The store's pages should be on the disk.
  */
-export function snapshotFile(
-  store: StoreState,
-  of: { readonly clusterId: string; readonly index: number },
-): { readonly size: number; readonly chunks: AsyncIterable<Uint8Array> } {
+export function snapshotFile(store: StoreState, of: { readonly clusterId: string; readonly index: number }): Backup {
   const chunks = storeMachine.toChunks(store);
   const header = { ...of, revision: revisionOf(store), chunks: chunks.length };
   const bodies: readonly Plain[] = [header, ...chunks];
   const framed = bodies.reduce<number>((sum, body) => sum + FRAME_BYTES + lengthOf(body), MAGIC.length);
   const padding = (BLOCK_BYTES - (framed % BLOCK_BYTES)) % BLOCK_BYTES;
-  return { size: framed + padding + HASH_BYTES, chunks: pieces(bodies, padding) };
+  return { revision: header.revision, size: framed + padding + HASH_BYTES, chunks: pieces(bodies, padding) };
 }
 
 async function* pieces(bodies: readonly Plain[], padding: number): AsyncGenerator<Uint8Array> {

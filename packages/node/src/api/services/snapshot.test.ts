@@ -2,10 +2,28 @@ import { setImmediate as turn } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { put } from "../../store/testing/requests.ts";
 import { UNREAD_MS } from "../member.ts";
+import { ApiClient } from "../testing/client.ts";
 import { serve } from "../testing/serve.ts";
 import { headOf } from "../transport/frames.ts";
 import { numberFrame, SETTING, TYPE } from "../transport/h2/framing.ts";
 import { data, headers, RawClient } from "../transport/h2/raw-client.ts";
+
+test("the header has the snapshot's revision, so that a watch from there misses no write", async () => {
+  const served = await serve();
+  const client = new ApiClient(served.address);
+  onTestFinished(() => {
+    client.close();
+    return served.close();
+  });
+  served.backend.apply([put("key", "saved")]);
+  const saved = served.backend.snapshot();
+  served.backend.snapshot = () => saved;
+  served.backend.apply([put("key", "later")]);
+  const download = client.stream("Maintenance", "Snapshot");
+  download.send({});
+  await download.ended();
+  expect(download.responses[0]).toMatchObject({ header: { revision: "2" } });
+});
 
 test("a snapshot goes on for as long as its client takes anything", async () => {
   const served = await serve();

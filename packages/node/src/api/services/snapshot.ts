@@ -39,13 +39,13 @@ export function snapshotMethod(member: ApiMember): NamedMethod {
 
       const sendAll = async (): Promise<void> => {
         await firstSlice();
-        const { size, chunks } = await member.backend.snapshot();
+        const { revision, size, chunks } = await member.backend.snapshot();
         let remainingBytes = size;
         for await (const chunk of chunks) {
           for (let at = 0; at < chunk.length; at += BLOB_BYTES_MAX) {
             const blob = chunk.subarray(at, at + BLOB_BYTES_MAX);
             remainingBytes -= blob.length;
-            if (!server.send(responseWith(member.header(), remainingBytes, blob))) await room();
+            if (!server.send(responseWith(member.header(revision), remainingBytes, blob))) await room();
             if (!isOpen) return;
           }
           if (!hasTime()) await nextSlice();

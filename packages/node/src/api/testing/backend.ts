@@ -1,7 +1,7 @@
 /** A member for tests: the real store in this process, which applies proposals at once. */
 
 import { MemberError } from "../../server/backend.ts";
-import type { Backend, LeaseLife, MemberFault, MembershipResult, MemberStatus } from "../../server/backend.ts";
+import type { Backend, Backup, LeaseLife, MemberFault, MembershipResult, MemberStatus } from "../../server/backend.ts";
 import { once } from "../../server/session-machine.ts";
 import type { OnceState } from "../../server/session-machine.ts";
 import { snapshotFile } from "../../server/snapshot-file.ts";
@@ -170,7 +170,7 @@ export class TestBackend implements Backend {
     };
   }
 
-  snapshot(): Promise<{ readonly size: number; readonly chunks: AsyncIterable<Uint8Array> }> {
+  snapshot(): Promise<Backup> {
     return Promise.resolve(snapshotFile(this.#state.machine, { clusterId: this.clusterId, index: this.#index }));
   }
 
