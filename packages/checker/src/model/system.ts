@@ -42,6 +42,7 @@ import type { FullState, Model, ModelState, Variables } from "./model.ts";
 import { ascending, Updates } from "./updates.ts";
 import type { Change, PlainUpdate } from "./updates.ts";
 import { givenSlots, modelView } from "./view.ts";
+import { asYielded } from "./yielded.ts";
 
 /** One action with one choice of its parameters. */
 interface Instance {
@@ -142,7 +143,7 @@ export class ModelSystem implements System {
 
   initial(sink: Sink): void {
     const { options, variables } = this.#model;
-    const states = callTwice("initial", [], () => [...(options.initial?.() ?? [initialOf(variables)])]);
+    const states = callTwice("initial", [], () => asYielded(options.initial?.() ?? [initialOf(variables)]));
     try {
       for (const state of states) this.place(sink, state, "initial");
     } catch (error) {

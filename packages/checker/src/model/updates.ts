@@ -7,6 +7,7 @@ import type { Recorder } from "../engine/recorder.ts";
 import { checkedRecord, checkedSetChange } from "./changes.ts";
 import type { Layout } from "./layout.ts";
 import type { Next, SetChange, Update, Variables } from "./model.ts";
+import { asYielded } from "./yielded.ts";
 
 /** An update as ids: the changed slots with their new ids, and the added and removed elements in ascending order. */
 export interface Change {
@@ -63,7 +64,7 @@ export class Updates {
       }
       case "set": {
         const { add = [], remove = [] } = checkedSetChange(change, name);
-        return { add: [...add], remove: [...remove] };
+        return { add: asYielded(add), remove: asYielded(remove) };
       }
     }
   }
