@@ -1,7 +1,7 @@
 /** Runs of models, case by case; worked out by hand. */
 
 import { describe, expect, test } from "vitest";
-import { model, value } from "../model/model.ts";
+import { model, setOf, value } from "../model/model.ts";
 import type { Model, ModelOptions } from "../model/model.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
@@ -213,4 +213,17 @@ test.each([0, 15, 16, 31, 32])("each of 33 properties has its own verdict: numbe
   expect(properties.filter(({ verdict }) => verdict !== "holds")).toMatchObject([
     { name: `goal${broken}`, verdict: "violated" },
   ]);
+});
+
+test("a last state of empty sets, whose fingerprint is 0, is not a bound of the model", async () => {
+  const subject = model(
+    { jobs: setOf([1]) },
+    {
+      actions: (action) => ({ finish: action(() => ({ jobs: { remove: [1] } })) }),
+      quiescent: { isDone: ({ jobs }) => jobs.size === 0 },
+      alwaysPossible: { done: ({ jobs }) => jobs.size === 0 },
+    },
+  );
+  const { properties } = await run(subject);
+  expect(properties.at(-1)).toEqual({ name: "done", kind: "alwaysPossible", verdict: "holds", trace: null });
 });

@@ -109,8 +109,9 @@ export class RecordedSystem implements System {
   successors(sink: Sink): void {
     const { graph, from } = this;
     const state = graph.size;
-    // A state may be expanded once more, to see whether it is quiescent.
-    if (graph.numbers.lo.words[state] !== from.lo || graph.numbers.hi.words[state] !== from.hi) {
+    // A state may be expanded once more, to see whether it is quiescent. Unused words are 0, as is the fingerprint of empty sets.
+    const { size, lo, hi } = graph.numbers;
+    if (state === size || lo.words[state] !== from.lo || hi.words[state] !== from.hi) {
       this.#system.successors(sink);
       return;
     }
