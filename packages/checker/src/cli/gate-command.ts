@@ -86,7 +86,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
     run.end(index, verdict);
   }
   await run.close();
-  if (signal.aborted) return reportInterruption(console, codes, run.indices.length);
+  if (codes.length < run.indices.length) return reportInterruption(console, codes, run.indices.length);
   const good = codes.filter((code) => code === EXIT.ok).length;
   const { green, red } = console.colors;
   const whole = jobs.length === all.length ? "The gate" : "The selection";

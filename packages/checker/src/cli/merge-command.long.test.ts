@@ -348,3 +348,17 @@ test.each([
     expect(text).toMatch(new RegExp(`locks/mutex in ${failing}\\.json: .*not on this machine`));
   expect(code).toBe(EXIT.load);
 });
+
+test.each([{ words: ["--grep", "^mutant 1 of locks"] }, { words: ["mutants", "--only", "1"] }])(
+  "Ctrl-C with the last result leaves the results as they are: $words",
+  async ({ words }) => {
+    const own = new Workplace();
+    onTestFinished(() => own.remove());
+    const file = "specs/locks/mutex/spec.ts";
+    const interrupt = `const write = process.stdout.write.bind(process.stdout);
+      process.stdout.write = (text, ...more) => (/^ok/.test(text) && process.emit("SIGINT"), write(text, ...more));`;
+    own.write(file, `${own.read(file)}\n${interrupt}\n`);
+    const { code } = await own.check(...words, "--results", "all.json");
+    expect([code, own.read("all.json")]).toEqual([EXIT.ok, expect.stringContaining("caught by")]);
+  },
+);

@@ -61,7 +61,7 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
     run.end(run.indices[codes.push(verdict.exitCode) - 1] as number, verdict);
   });
   await run.close();
-  if (signal.aborted) return reportInterruption(console, codes, own.length);
+  if (codes.length < own.length) return reportInterruption(console, codes, own.length);
   const caught = codes.filter((code) => code === EXIT.ok).length;
   console.report(`\n${caught} of ${own.length} mutants caught, each by the property named for it.`);
   return gravest(codes);
