@@ -25,6 +25,7 @@ export interface Predicates {
  * Creates the predicates of a spec.
  *
  * @param view creates a view of the state at a cursor for one function
+ * @param afterStep what a step property gets as its second state
  */
 export function predicatesOf<View>(
   properties: Properties<View>,
@@ -33,6 +34,7 @@ export function predicatesOf<View>(
   system: Pick<System, "from" | "to" | "describeState">,
   orders: FieldOrders,
   view: (cursor: Cursor, readsWhole: () => boolean) => View,
+  afterStep: (before: View, after: View) => View = (_, after) => after,
 ): Predicates {
   const overState = (kind: string, name: string, holds: (state: View) => boolean): StatePredicate => {
     const reader = `${kind} ${name}`.trim();
@@ -45,7 +47,10 @@ export function predicatesOf<View>(
     const reader = `step property ${name}`;
     const given = (): string => `the states ${show([system.from, system.to].map((at) => system.describeState(at)))}`;
     const before = view(system.from, () => tracked.readsWhole);
-    const after = view(system.to, () => tracked.readsWhole);
+    const after = afterStep(
+      before,
+      view(system.to, () => tracked.readsWhole),
+    );
     const tracked: Tracked<boolean> = trackedBoolean(reader, recorder, () => holds(before, after), { given, orders });
     return new TrackedPredicate(name, tracked);
   };

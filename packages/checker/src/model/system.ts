@@ -39,6 +39,7 @@ import { ExpandedState } from "./expanded-state.ts";
 import { modelTasks } from "./fairness.ts";
 import { Layout } from "./layout.ts";
 import type { FullState, Model, ModelState, Variables } from "./model.ts";
+import { withUnchanged } from "./unchanged.ts";
 import { ascending, Updates } from "./updates.ts";
 import type { Change, PlainUpdate } from "./updates.ts";
 import { givenSlots, modelView } from "./view.ts";
@@ -128,7 +129,15 @@ export class ModelSystem implements System {
     this.#parts = new Int32Array(this.#instances.length);
     this.#enabled = new Int32Array(Math.ceil(this.#instances.length / INSTANCES_A_WORD));
     const { constraint } = model.options;
-    const predicates = predicatesOf(model.options, constraint, recorder, this, hasher.fieldOrders, view);
+    const predicates = predicatesOf(
+      model.options,
+      constraint,
+      recorder,
+      this,
+      hasher.fieldOrders,
+      view,
+      (before, after) => withUnchanged(this.layout, recorder, this, before, after),
+    );
     this.refines = refinementsOf(model.options.refines, recorder, this, hasher.fieldOrders, view, abstractSystem);
     this.isSuspect = this.refines.length > 0;
     this.always = predicates.always;
