@@ -2,6 +2,7 @@
 
 import type { Plain } from "@quorate/core";
 import type { Domains, FullState, Model, ModelState, PlainSet, Update, Variables } from "../model/model.ts";
+import { asYielded } from "../model/yielded.ts";
 import { encode } from "../values/encode.ts";
 import type { NaiveSystem, NaiveTask, NaiveTransition } from "./explore.ts";
 
@@ -11,7 +12,7 @@ type State = { readonly [variable: string]: Plain };
 export function naiveModel({ variables, actions, options }: Model): NaiveSystem<State, ModelState<Variables>> {
   return {
     initial: () =>
-      [...(options.initial?.() ?? [defaultInitial(variables)])].map((state) => normalise(variables, state)),
+      asYielded(options.initial?.() ?? [defaultInitial(variables)]).map((state) => normalise(variables, state)),
     successors: (state) =>
       Object.entries(actions).flatMap(([name, action]) =>
         choices(action.exists).flatMap((choice): NaiveTransition<State>[] => {
@@ -108,6 +109,6 @@ function updated(variables: ModelVariables, state: State, update: Update<Variabl
 function changed(kind: "function" | "set", content: Plain, change: unknown): Plain {
   if (kind === "function") return { ...(content as { [key: string]: Plain }), ...(change as { [key: string]: Plain }) };
   const { add = [], remove = [] } = change as { add?: readonly Plain[]; remove?: readonly Plain[] };
-  const removed = new Set(remove.map(encode));
-  return sortedSet([...(content as readonly Plain[]).filter((item) => !removed.has(encode(item))), ...add]);
+  const removed = new Set(asYielded(remove).map(encode));
+  return sortedSet([...(content as readonly Plain[]).filter((item) => !removed.has(encode(item))), ...asYielded(add)]);
 }
