@@ -1,7 +1,7 @@
 import { Script } from "node:vm";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { ClusterState, NodeView } from "../cluster/cluster.ts";
-import { functionOf, model } from "../model/model.ts";
+import { functionOf, model, setOf } from "../model/model.ts";
 import { projection } from "../projection.ts";
 import { run } from "../run.ts";
 import { countingCluster } from "../testing/counting.ts";
@@ -84,4 +84,20 @@ test("if such a loop comes after the calls with a time limit, the search begins 
   const result = await run(election(ends));
   expect([result.verdict, result.distinct, hangs]).toEqual(["holds", 22 * 22, 1]);
   expect(result.missingFields).toEqual([expect.stringMatching(WARNING)]);
+});
+
+const COMMIT = { type: "commit" };
+
+test.each([
+  [[expect.stringMatching(/^sometimes property isSent compares records or lists by ===/)], (m: object) => m === COMMIT],
+  [[], (m: typeof COMMIT) => m.type === COMMIT.type],
+])("a remembered predicate gets a warning only if it needs the very object: %#", async (warnings, isCommit) => {
+  const sending = model(
+    { sent: setOf<typeof COMMIT>() },
+    {
+      actions: (action) => ({ send: action(() => ({ sent: { add: [COMMIT] } })) }),
+      sometimes: { isSent: ({ sent }) => sent.some(isCommit) },
+    },
+  );
+  expect((await run(sending)).missingFields).toEqual(warnings);
 });

@@ -124,7 +124,7 @@ export class Tracked<R, Kept = R> {
         const path = pathOf(first, this.#lastParts);
         this.#sample.count(path);
         if (this.#sample.isTwice) this.#compare(first);
-        if (this.#sample.isWatched && this.#recorder.isWorthWatching) this.#watch();
+        if (this.#sample.isWatched && this.#recorder.isWorthWatching) this.#watch(first);
         if (notesPlaces && isShared) this.#checkSharing(missingFields, first, path, performance.now() - begun);
         const result = attempt(this.name, [], () => this.#keep(first.result));
         if (this.#remembers) this.#insert(first.log, result);
@@ -149,10 +149,18 @@ export class Tracked<R, Kept = R> {
     }
   }
 
-  /** Calls the function again to see which missing fields it reads, see `MissingFields`. */
-  #watch(): void {
+  /**
+   * Calls the function again to see which missing fields it reads, see `MissingFields`. Unlike in `#compare`, its predicates get copies
+   * too, instead of answering from their caches. So this also shows if they compare by identity.
+   */
+  #watch(first: Call<R>): void {
+    const differs = (given: Given): boolean => {
+      const { result } = attempt(this.name, [], () => this.#recorder.record(this.name, this.#call, null, given));
+      return !isEqual(result, first.result);
+    };
     try {
-      attempt(this.name, [], () => this.#recorder.record(this.name, this.#call, null, "watched"));
+      // The views that watch could be the reason.
+      if (differs("watched") && differs("same")) this.#recorder.missingFields?.onIdentity(this.name);
     } catch {
       // Some functions can't take these views, such as structuredClone. The other calls show the errors that count.
     }

@@ -2,7 +2,7 @@
  * Fields that a spec's functions look for in records that lack them. Some records may lack a field that others have. But one that no
  * state has is misspelt, or can't occur: it is always undefined, and a property may hold only for that.
  *
- * The report's other warnings are kept here too, so that they reach checkpoints and other threads: see `onSharing` and `onNodeState`.
+ * The report's other warnings are kept here too, so that they reach checkpoints and other threads: see `onSharing`, `onIdentity` and `onNodeState`.
  */
 
 import { didYouMean } from "@quorate/core/words";
@@ -99,6 +99,11 @@ export class MissingFields {
     this.#missing.set(reader, { reader, field: null, says: SHARING });
   }
 
+  /** A predicate of `reader` gives another answer for an equal copy of an item. */
+  onIdentity(reader: string): void {
+    this.#missing.set(`${reader} compares by identity`, { reader, field: null, says: IDENTITY });
+  }
+
   /** A protocol has returned this state of a node. A field that it puts at the top is probably missing further down. */
   onNodeState(state: object): void {
     for (const field in state) {
@@ -192,6 +197,10 @@ export function sentencesOf(searches: readonly FieldsSeen[]): readonly string[] 
 }
 
 const ON_LIST = " It reads that of a list, which has only items and a length.";
+
+const IDENTITY: string =
+  "compares records or lists by ===, and gives another result for an equal copy, as it may get after a checkpoint. " +
+  "Compare their content with isEqual or a set's has.";
 
 const SHARING: string =
   "gives another result if equal records at two places of a state are two objects. Here they are one, so === and includes take them for the same. " +
