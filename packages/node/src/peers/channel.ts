@@ -223,6 +223,7 @@ export class Channel {
       for (const { frame, number } of this.#queue.take()) {
         if (number === null || this.#asks.markSent(number)) frames.push(frame);
       }
+      if (frames.includes(PING)) this.#pings?.onWritten();
       writeTogether(socket, frames);
     }
     if (!this.#hasLost || !this.#queue.isEmpty || this.#pings?.isClear === false) return;
@@ -262,7 +263,7 @@ export class Channel {
           this.#onFrame(frame);
         },
         onDrain: () => {
-          this.#pings?.onHeard();
+          this.#pings?.onDrain();
           this.#flush();
         },
         onEnd: (error) => {

@@ -32,8 +32,8 @@ const DRAINED_INTERVALS = 0.2;
 export class Pings {
   readonly #options: PingsOptions;
   readonly #timer: NodeJS.Timeout;
-  /** The unanswered ping: when it was sent, and for how many intervals it has waited. */
-  #open: { readonly at: number; waited: number } | null = null;
+  /** The unanswered ping: when it was sent, for how many intervals it has waited, and whether the socket has yet to take it. */
+  #open: { readonly at: number; waited: number; isQueued: boolean } | null = null;
   #isHeard = true;
   #missed = 0;
   #line: Line = "clear";
@@ -57,6 +57,19 @@ export class Pings {
   /** Called for each sign of life. */
   onHeard(): void {
     this.#isHeard = true;
+  }
+
+  /**
+   * Called when the socket accepts data again. That only counts while it brings the ping nearer to the socket: the system's buffer, or a
+   * proxy, also takes data that never arrive.
+   */
+  onDrain(): void {
+    if (this.#open?.isQueued === true) this.onHeard();
+  }
+
+  /** Called when the socket gets the ping. */
+  onWritten(): void {
+    if (this.#open !== null) this.#open.isQueued = false;
   }
 
   onPong(): void {
@@ -98,7 +111,7 @@ export class Pings {
   }
 
   #ping(): void {
-    this.#open = { at: performance.now(), waited: 0 };
+    this.#open = { at: performance.now(), waited: 0, isQueued: true };
     this.#options.send();
   }
 }

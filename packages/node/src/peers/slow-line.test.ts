@@ -5,7 +5,7 @@ import type { AddressInfo, Socket } from "node:net";
 import { nodeId } from "@quorate/core";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Channel } from "./channel.ts";
-import { until } from "./fixture.ts";
+import { SOON_MS, until } from "./fixture.ts";
 import { FrameDecoder } from "./frame-decoder.ts";
 import { frameOf } from "./frames.ts";
 import { PREFACE, WIRE_VERSION } from "./handshake.ts";
@@ -15,13 +15,16 @@ import { peerLimits } from "./types.ts";
 /** An open channel, and what its other side does. */
 async function opened(name: ChannelName) {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
-  const seen = { pings: 0, losses: 0 };
+  const seen = { pings: 0, asks: 0, losses: 0 };
   let other: Socket | null = null;
   const server = createServer((socket) => {
     const frames = new FrameDecoder();
     other = socket.on("error", () => undefined);
     socket.on("data", (piece: Buffer) => {
-      for (const { type } of frames.read(piece, () => peerLimits.frameMax)) if (type === "ping") seen.pings += 1;
+      for (const { type } of frames.read(piece, () => peerLimits.frameMax)) {
+        if (type === "ping") seen.pings += 1;
+        if (type === "ask") seen.asks += 1;
+      }
     });
     socket.write(Buffer.concat([PREFACE, frameOf("accept", { version: WIRE_VERSION })]));
   });
@@ -90,6 +93,26 @@ test("takes no long messages on the connection for heartbeats either", async () 
   expect(channel.send(long)).toBe(true);
   await wait(10);
   expect(channel.send(long)).toBe(false);
+});
+
+test("is closed without answers to its pings, although the line goes on taking long questions", async () => {
+  const { seen, channel } = await opened("bulk");
+  for (let number = 0; number <= peerLimits.missedPingsMax; number++) {
+    channel.ask(number, frameOf("ask", { number, body: new Uint8Array(100_000) }), SOON_MS).catch(() => undefined);
+    await until(() => seen.asks > number && channel.status.queuedBytes === 0);
+    vi.advanceTimersByTime(peerLimits.pingMs);
+  }
+  expect(channel.isOpen).toBe(false);
+});
+
+test("stays open without answers while the line takes the frames before its ping", async () => {
+  const { seen, channel } = await opened("bulk");
+  // More than the system takes at once.
+  channel.send(frameOf("message", new Uint8Array(8_000_000)));
+  vi.advanceTimersByTime(peerLimits.missedPingsMax * peerLimits.pingMs);
+  await until(() => seen.pings === 1);
+  vi.advanceTimersByTime(peerLimits.pingMs);
+  expect(channel.isOpen).toBe(true);
 });
 
 test("tells when what was sent has arrived, by a ping that follows it", async () => {
