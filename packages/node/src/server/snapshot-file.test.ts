@@ -52,3 +52,16 @@ test("other pages may be read between two pieces, although all are read into the
   const { pieces } = await piecesOf(store, () => void shared.fill(0));
   expect(Buffer.concat(pieces).equals(expected)).toBe(true);
 });
+
+test.each([
+  ["overwritten", (bytes: Buffer) => Buffer.from(bytes.toString("latin1").replace("before", "after!"), "latin1")],
+  ["cut off", (bytes: Buffer) => bytes.subarray(0, 20)],
+])("a page is refused if its file was %s after the check", async (_what, change) => {
+  const { size, pieces } = await piecesOf(after(put("a", "before")));
+  let bytes: Buffer = Buffer.concat(pieces);
+  const { store } = readSnapshotFile({ size, read: (from, length) => bytes.subarray(from, from + length) });
+  const pages = storeMachine.toChunks(store).filter((chunk) => chunk instanceof Page);
+  bytes = change(bytes);
+  expect(() => pages.map(encodedEntriesOf)).toThrow("was changed while the file was in use");
+  expect(() => hashKv(store, 0)).toThrow("was changed while the file was in use");
+});

@@ -82,8 +82,9 @@ function readFrames(file: FileBytes, end: number): readonly Plain[] {
     const length = at + FRAME_BYTES <= end ? head.readUInt32BE(0) : Infinity;
     if (at + FRAME_BYTES + length > end) throw new SnapshotFileError(`The frame at byte ${at} reaches beyond the end.`);
     const body = file.read(at + FRAME_BYTES, length);
-    if (crc32(body) !== head.readUInt32BE(4)) throw new SnapshotFileError(`The frame at byte ${at} is damaged.`);
-    bodies.push(bodyOf(decode(body), new PageInFile(file, at + FRAME_BYTES, length)));
+    const crc = head.readUInt32BE(4);
+    if (crc32(body) !== crc) throw new SnapshotFileError(`The frame at byte ${at} is damaged.`);
+    bodies.push(bodyOf(decode(body), new PageInFile(file, at + FRAME_BYTES, length, crc)));
     at += FRAME_BYTES + length;
   }
   return bodies;
@@ -105,23 +106,33 @@ function bodyOf(value: Plain, place: PageInFile): Plain {
 class PageInFile implements StoredRuns {
   readonly #file: FileBytes;
   readonly #from: number;
+  readonly #crc: number;
   readonly encodedBytes: number;
 
-  constructor(file: FileBytes, from: number, encodedBytes: number) {
+  constructor(file: FileBytes, from: number, encodedBytes: number, crc: number) {
     this.#file = file;
     this.#from = from;
+    this.#crc = crc;
     this.encodedBytes = encodedBytes;
   }
 
   read(): Runs<unknown> {
     const runs = decode(this.encoded());
-    if (!isRuns(runs))
-      throw new SnapshotFileError(`The page at byte ${this.#from} was changed while the file was in use.`);
+    if (!isRuns(runs)) throw this.#changed();
     return runs;
   }
 
   encoded(): Uint8Array {
-    return this.#file.read(this.#from, this.encodedBytes);
+    const bytes = this.#file.read(this.#from, this.encodedBytes);
+    // A restore stores these bytes with a new checksum, without decoding them.
+    if (crc32(bytes) !== this.#crc) throw this.#changed();
+    return bytes;
+  }
+
+  #changed(): SnapshotFileError {
+    return new SnapshotFileError(
+      `The snapshot's page at byte ${this.#from} was changed while the file was in use. Try again.`,
+    );
   }
 
   onReplaced(): void {
