@@ -53,14 +53,16 @@ export class Channel {
   #sent = 0;
   #dropped = 0;
   /** Whether messages may have been lost since the last report. */
-  #hasLost = false;
+  #hasLost: boolean;
   /** The counts of earlier connections. */
   #sentBytes = 0;
   #receivedBytes = 0;
   #rttMs: number | null = null;
 
-  constructor(options: ChannelOptions) {
+  /** `replaced` is the closed channel to the peer's former addresses, whose losses this one reports. */
+  constructor(options: ChannelOptions, replaced?: Channel) {
     this.#options = options;
+    this.#hasLost = replaced !== undefined && replaced.#hasLost;
     this.#urls = options.urls;
     this.#log = new ChannelLog(options.log, options.hello);
   }

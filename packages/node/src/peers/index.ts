@@ -6,6 +6,7 @@
 import type { NodeId, Plain } from "@quorate/core";
 import type { TlsIdentity } from "../security/tls.ts";
 import { Channel } from "./channel.ts";
+import type { ChannelOptions } from "./channel-options.ts";
 import { frameOf } from "./frames.ts";
 import { FullLine } from "./full-line.ts";
 import { MessageFrames } from "./message-frames.ts";
@@ -46,30 +47,29 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
   );
   const addresses = await listener.open();
 
-  const channelTo = (peer: NodeId, urls: readonly string[], line: FullLine, channel: ChannelName): Channel =>
-    new Channel({
-      hello: { type: "member", clusterId, from: self, to: peer, channel },
-      urls,
-      tls: () => tls,
-      limits,
-      line,
-      log,
-      introduction: options.introduction ?? null,
-      isPeerReached: () => peers.get(peer)?.prompt.isOpen ?? false,
-      onChange(isConnected) {
-        if (channel !== "prompt") return;
-        options.onPeerChange?.(peer, isConnected);
-        // Before it is needed: a burst of short entries fills a slow line faster than a connection is made.
-        if (isConnected) peers.get(peer)?.bulk.start();
-      },
-      onLoss() {
-        options.onLoss?.(peer);
-      },
-      onRemoved(removal) {
-        const isMeant = removal.clusterId === clusterId && removal.member === self;
-        if (isMeant) options.onRemoved?.(peer, removal.applied);
-      },
-    });
+  const optionsFor = (peer: NodeId, urls: readonly string[], line: FullLine, channel: ChannelName): ChannelOptions => ({
+    hello: { type: "member", clusterId, from: self, to: peer, channel },
+    urls,
+    tls: () => tls,
+    limits,
+    line,
+    log,
+    introduction: options.introduction ?? null,
+    isPeerReached: () => peers.get(peer)?.prompt.isOpen ?? false,
+    onChange(isConnected) {
+      if (channel !== "prompt") return;
+      options.onPeerChange?.(peer, isConnected);
+      // Before it is needed: a burst of short entries fills a slow line faster than a connection is made.
+      if (isConnected) peers.get(peer)?.bulk.start();
+    },
+    onLoss() {
+      options.onLoss?.(peer);
+    },
+    onRemoved(removal) {
+      const isMeant = removal.clusterId === clusterId && removal.member === self;
+      if (isMeant) options.onRemoved?.(peer, removal.applied);
+    },
+  });
 
   const messages = new MessageFrames(limits.bulkMin);
 
@@ -92,7 +92,7 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       const renewed = (name: ChannelName): Channel => {
         if (known?.[name].continueWith(urls) === true) return known[name];
         known?.[name].close(`${peer} has other addresses now`);
-        return channelTo(peer, urls, line, name);
+        return new Channel(optionsFor(peer, urls, line, name), known?.[name]);
       };
       const [prompt, bulk] = [renewed("prompt"), renewed("bulk")];
       peers.set(peer, { urls, line, prompt, bulk });

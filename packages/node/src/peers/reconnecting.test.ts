@@ -102,3 +102,15 @@ test("a peer is reached at its last address, although more of them fail at once 
   a.peers.setPeer(b.id, [...Array<string>(20_000).fill(b.url.replace("http:", "https:")), b.url]);
   await until(() => isConnected(a, b));
 });
+
+test("a loss is also reported if the peer has got other addresses since", async () => {
+  const losses: string[] = [];
+  const a = await openMember("a", { onLoss: (peer) => void losses.push(peer) });
+  const b = await openMember("b", { features: ["any"] });
+  b.peers.setPeer(a.id, []);
+  a.peers.setPeer(b.id, []);
+  a.peers.send(b.id, "lost");
+  a.peers.setPeer(b.id, [b.url]);
+  await until(() => a.peers.hasFeature(b.id, "any"));
+  expect(losses).toEqual([b.id]);
+});
