@@ -4,7 +4,7 @@ import { errorText } from "@quorate/core/words";
 
 /**
  * Makes a folder, and those above it that are missing. Node's own option for this never returns where nothing can be made, as
- * below /proc. The node has the same function, since neither package imports the other.
+ * below /proc. The node has a similar function, since neither package imports the other.
  */
 export function makeFolder(folder: string, mode = 0o777): void {
   if (isFolder(folder)) return;

@@ -5,6 +5,7 @@ import { status as grpcStatus } from "@grpc/grpc-js";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { snapshotFile } from "../server/snapshot-file.ts";
 import { storeMachine } from "../store/index.ts";
+import { watchFlushes } from "../testing/flushes.ts";
 import type { Connection } from "./client.ts";
 import { EXIT } from "../exit.ts";
 import { endOf } from "../failures.ts";
@@ -347,7 +348,9 @@ describe("snapshot", () => {
     const sent = await pieces();
     const { endpoint } = await stub({}, sent);
     const file = join(folder, "whole");
+    const isFlushed = watchFlushes();
     expect(await snapshotSaveCommand(to(endpoint), file)).toBe(EXIT.ok);
+    expect(isFlushed(folder)).toBe(true);
     expect(readFileSync(file)).toEqual(Buffer.concat(sent.map(({ blob }) => blob)));
     printed = "";
     expect(await snapshotStatusCommand(file, true)).toBe(EXIT.ok);

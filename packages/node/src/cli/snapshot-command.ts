@@ -9,11 +9,12 @@ import { NoDataError, NoLeaderError, withAnyMember } from "./client.ts";
 import type { Connection } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import { flushName } from "../folders.ts";
 import { snapshot } from "./messages.ts";
 import { withSnapshot } from "./snapshot-content.ts";
 import { readableSize, table } from "./table.ts";
 
-/** Saves one member's snapshot in `file`. If this fails, there is no file. */
+/** Saves one member's snapshot in `file`. It never leaves a part of one there. */
 export async function snapshotSaveCommand(connection: Connection, file: string): Promise<ExitCode> {
   demandNew(file);
   // Another command may save in the same file at the same time, for example a scheduled one.
@@ -65,6 +66,7 @@ async function nameIt(partial: string, file: string): Promise<void> {
     demandNew(file);
     await rename(partial, file);
   }
+  flushName(file);
 }
 
 type Piece = { readonly blob: Uint8Array; readonly remaining_bytes: number };

@@ -2,9 +2,9 @@
 
 import { closeSync, existsSync, fsyncSync, openSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { flushFolder } from "../folders.ts";
 import { systemError } from "../storage/error.ts";
 import { IdentityError } from "./identity.ts";
-import { flushFolder } from "./whole-file.ts";
 
 const FILE = "quorate-restore.unfinished";
 

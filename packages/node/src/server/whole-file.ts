@@ -3,7 +3,7 @@
 import { closeSync, fsyncSync, openSync, renameSync, writeFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import type { Plain } from "@quorate/core";
-import { makeFolder } from "../folders.ts";
+import { flushFolder, makeFolder } from "../folders.ts";
 import { systemError } from "../storage/error.ts";
 
 /**
@@ -31,17 +31,5 @@ export function writeWholeText(path: string, text: string, mode: number): void {
     flushFolder(dirname(path));
   } catch (error) {
     throw systemError(dirname(path), `writing ${basename(path)}`, error);
-  }
-}
-
-/** Returns once the names in `path` are on the disk. */
-export function flushFolder(path: string): void {
-  // Windows can't flush directories, and needn't.
-  if (process.platform === "win32") return;
-  const folder = openSync(path, "r");
-  try {
-    fsyncSync(folder);
-  } finally {
-    closeSync(folder);
   }
 }

@@ -12,8 +12,9 @@ import {
   write,
   writeSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
+import { flushName } from "../../folders.ts";
 import { dataFile } from "../database.ts";
 import { journalName } from "../file-names.ts";
 import { blankSectors, JournalFault, SECTOR_BYTES } from "./sectors.ts";
@@ -58,12 +59,7 @@ export function flushAll(directory: string): void {
   // Windows can't flush directories, and needn't.
   if (process.platform === "win32") return;
   flushPath(directory);
-  try {
-    flushPath(dirname(directory));
-  } catch (error) {
-    // A user may only be allowed to pass through it. Another one has then made the directory.
-    if (!(error instanceof Error && "code" in error && error.code === "EACCES")) throw error;
-  }
+  flushName(directory);
 }
 
 function flushPath(path: string): void {
