@@ -19,6 +19,7 @@ function fastStream() {
     sendWindow: Infinity,
     isFull: false,
     write: ({ length }: Buffer) => void (sent.bytes += length),
+    nextBlock: (block: Buffer) => block,
     wait: () => undefined,
     consumed: () => undefined,
     closed: () => undefined,

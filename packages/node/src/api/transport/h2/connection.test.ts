@@ -164,6 +164,16 @@ test("messages larger than all windows pass, both ways and side by side", async 
   session.destroy();
 });
 
+test.each([0, 4_095])("Node's client gets its answer with a table of %i bytes for headers", async (headerTableSize) => {
+  const session = connect(`http://127.0.0.1:${port}`, { settings: { headerTableSize } });
+  onTestFinished(() => session.destroy());
+  session.on("error", () => undefined);
+  const stream = session.request({ ":method": "POST", ":path": ECHO, "content-type": "application/grpc" });
+  stream.resume().end(hello);
+  expect((await once(stream, "trailers"))[0]).toMatchObject({ "grpc-status": "0" });
+  await once(stream, "close");
+});
+
 test("a stream's sender is told when to pause and when to continue", async () => {
   const client = await greeted();
   client.write(headers(1, FLOOD), data(1, framed(Buffer.from("400000")), 0));

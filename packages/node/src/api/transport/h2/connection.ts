@@ -16,7 +16,7 @@ import {
   unpadded,
 } from "./framing.ts";
 import type { ErrorCode, Frame } from "./framing.ts";
-import { HpackReader } from "./hpack.ts";
+import { HpackReader, TABLE_BYTES_MAX, withEmptyTable } from "./hpack.ts";
 import type { Headers } from "./hpack.ts";
 import { HpackError } from "./hpack-error.ts";
 import { Output } from "./output.ts";
@@ -74,6 +74,8 @@ export class Connection implements StreamHost {
   #preface: Buffer = Buffer.alloc(0);
   #isGreeted = false;
   #block: OpenBlock | null = null;
+  /** The client has reduced its table for headers. The next block must confirm that, although we use none: section 4.3.1. */
+  #isTableSizeDue = false;
   /** The initial send window of new streams. */
   #initialWindow: number = WINDOW_BYTES;
   #receiveWindow: number;
@@ -147,6 +149,12 @@ export class Connection implements StreamHost {
   write(bytes: Buffer): void {
     this.#pings.onSend();
     this.#output.add(bytes);
+  }
+
+  nextBlock(block: Buffer): Buffer {
+    if (!this.#isTableSizeDue) return block;
+    this.#isTableSizeDue = false;
+    return withEmptyTable(block);
   }
 
   wait(stream: Stream): void {
@@ -348,7 +356,9 @@ export class Connection implements StreamHost {
     // Only the last of several values counts. Applying each would cost as much as there are streams.
     let initialWindow: number | null = null;
     for (let at = 0; at < payload.length; at += 6) {
-      if (payload.readUInt16BE(at) === SETTING.initialWindowSize) initialWindow = payload.readUInt32BE(at + 2);
+      const [id, value] = [payload.readUInt16BE(at), payload.readUInt32BE(at + 2)];
+      if (id === SETTING.initialWindowSize) initialWindow = value;
+      if (id === SETTING.headerTableSize && value < TABLE_BYTES_MAX) this.#isTableSizeDue = true;
     }
     // A client may enforce its old window until it gets this.
     this.#output.add(frameOf(TYPE.settings, FLAG.ack, 0, Buffer.alloc(0)));

@@ -1,4 +1,4 @@
-/** Flow control, on a line that takes each write only when the test says so. */
+/** Flow control and settings, on a line that takes each write only when the test says so. */
 
 import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
@@ -107,4 +107,22 @@ test("a client gets nearly all of the connection's window back, but not what a p
   await line.open(...[paused, read].flatMap(({ id }) => Array.from({ length: 16 }, () => data(id, piece, 0))));
   const updates = (await line.takeAll()).filter(({ type, stream }) => type === TYPE.windowUpdate && stream === 0);
   expect(updates.map(({ payload }) => payload.readUInt32BE(0))).toEqual([MIB / 4]);
+});
+
+const BLOCK = Buffer.from([0x88]);
+
+test.each<[string, (stream: Stream) => void, readonly string[]]>([
+  ["headers", (stream) => stream.respond(BLOCK), ["2088", "88"]],
+  ["only headers", (stream) => stream.respondOnly(BLOCK), ["2088", "88"]],
+  ["a whole answer", (stream) => stream.respondWhole(BLOCK, Buffer.alloc(1), BLOCK), ["2088", "88", "88"]],
+  ["trailers", (stream) => stream.end(BLOCK), ["2088", "88"]],
+  ["an end without trailers", (stream) => stream.end(Buffer.alloc(0)), ["2088"]],
+])("a smaller table for headers is confirmed once, in the next block: %s", async (_, send, expected) => {
+  const line = new Line();
+  const first = await line.open(PREFACE, settingsFrame([[SETTING.headerTableSize, 4_096]]), streamWindow(100));
+  first.respond(BLOCK);
+  send(await line.open(settingsFrame([[SETTING.headerTableSize, 100]])));
+  first.end(BLOCK);
+  const blocks = (await line.takeAll()).filter(({ type }) => type === TYPE.headers);
+  expect(blocks.map(({ payload }) => payload.toString("hex"))).toEqual(["88", ...expected]);
 });

@@ -74,7 +74,7 @@ const STATIC_TABLE: readonly Field[] = [
 type Field = readonly [name: string, value: string];
 
 /** The default size of a reader's table, which this one uses: section 4.2, RFC 9113 section 6.5.2. */
-const TABLE_BYTES_MAX = 4096;
+export const TABLE_BYTES_MAX = 4096;
 /** The size of an entry in addition to its name and value: section 4.1. */
 const ENTRY_BYTES = 32;
 const INTEGER_MAX = 2 ** 28;
@@ -234,6 +234,11 @@ export function blockOf(fields: readonly Field[]): Buffer {
     else pieces.push(Buffer.from([0]), stringOf(name), stringOf(value));
   }
   return Buffer.concat(pieces);
+}
+
+/** The block after a change of the table's size to 0, which is within any limit: section 6.3. */
+export function withEmptyTable(block: Buffer): Buffer {
+  return Buffer.concat([integerOf(0x20, 5, 0), block]);
 }
 
 function stringOf(text: string): Buffer {

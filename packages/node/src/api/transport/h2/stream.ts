@@ -24,6 +24,8 @@ export type StreamHost = {
   /** Whether so much waits for the socket that no more should be added. */
   readonly isFull: boolean;
   write(bytes: Buffer): void;
+  /** The bytes for the block of headers or trailers that is written next. */
+  nextBlock(block: Buffer): Buffer;
   /** Calls `pump` once there is room again. */
   wait(stream: Stream): void;
   consumed(bytes: number): void;
@@ -86,28 +88,29 @@ export class Stream {
   respond(block: Buffer): void {
     if (this.#isClosed) return;
     this.#isResponded = true;
-    this.#host.write(frameOf(TYPE.headers, FLAG.endHeaders, this.id, block));
+    this.#writeBlock(block, 0);
   }
 
   /** Sends a response that consists of headers only. */
   respondOnly(block: Buffer): void {
     if (this.#isClosed) return;
     this.#isResponded = true;
-    this.#host.write(frameOf(TYPE.headers, FLAG.endHeaders | FLAG.endStream, this.id, block));
+    this.#writeBlock(block, FLAG.endStream);
     this.#endLocal();
   }
 
   /** Sends headers, data and trailers; in one piece if the windows allow that. */
-  respondWhole(headers: Buffer, data: Buffer, trailers: Buffer): void {
+  respondWhole(block: Buffer, data: Buffer, trailers: Buffer): void {
     if (this.#isClosed) return;
     const room = Math.min(FRAME_BYTES_MAX, this.#sendWindow, this.#host.sendWindow);
     if (data.length > room || this.#host.isFull) {
-      this.respond(headers);
+      this.respond(block);
       this.send(data);
       this.end(trailers);
       return;
     }
     this.#isResponded = true;
+    const headers = this.#host.nextBlock(block);
     const bytes = Buffer.allocUnsafe(3 * HEAD_BYTES + headers.length + data.length + trailers.length);
     let at = writeHead(bytes, 0, headers.length, TYPE.headers, FLAG.endHeaders, this.id);
     bytes.set(headers, at);
@@ -158,8 +161,8 @@ export class Stream {
       else return;
     }
     if (this.#trailers !== null) {
-      const [type, flags] = this.#trailers.length === 0 ? [TYPE.data, 0] : [TYPE.headers, FLAG.endHeaders];
-      this.#host.write(frameOf(type, flags | FLAG.endStream, this.id, this.#trailers));
+      if (this.#trailers.length > 0) this.#writeBlock(this.#trailers, FLAG.endStream);
+      else this.#host.write(frameOf(TYPE.data, FLAG.endStream, this.id, this.#trailers));
       return this.#endLocal();
     }
     if (!this.#isDrainDue) return;
@@ -183,6 +186,10 @@ export class Stream {
       this.#queue.take();
     }
     return HEAD_BYTES + piece.length;
+  }
+
+  #writeBlock(block: Buffer, flags: number): void {
+    this.#host.write(frameOf(TYPE.headers, FLAG.endHeaders | flags, this.id, this.#host.nextBlock(block)));
   }
 
   #writeData(piece: Buffer): void {
