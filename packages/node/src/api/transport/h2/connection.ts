@@ -120,9 +120,9 @@ export class Connection implements StreamHost {
     this.#output.add(frameOf(TYPE.ping, 0, 0, Buffer.alloc(PING_BYTES)));
   }
 
-  /** Calls `onSilence` whenever the connection was idle for so long. */
+  /** Calls `onSilence` whenever the connection was idle for so long. A listener of `setTimeout` is called only once. */
   onSilence(ms: number, onSilence: () => void): void {
-    this.#socket.setTimeout(ms, onSilence);
+    this.#socket.setTimeout(ms).on("timeout", onSilence);
   }
 
   /** Whether the client has ended the connection, which may still wait to be closed. */
