@@ -51,7 +51,7 @@ export type AdmissionOptions = {
   readonly onUnable: () => void;
   /** Called if a restored directory continues although this member has another history. */
   readonly onOldMember: (member: MemberId) => void;
-  /** Called when this member has found the birth mark of a restored history in its log. */
+  /** Called when this member can pass on the birth mark of a restored history, from its log or from another member. */
   readonly onMarked?: () => void;
   /** Called if this member can't take part with this directory. */
   readonly onRefused: (error: Error) => void;
@@ -173,9 +173,7 @@ export class Admission {
    * name, so no other history has the same mark. `isFirst` if there were no members before.
    */
   onFounded(origin: string, isFirst: boolean): void {
-    const { isUnmarked } = this;
-    if (this.#record.mark === null && (isFirst || isUnmarked)) this.#change({ mark: origin });
-    if (isUnmarked) this.#options.onMarked?.();
+    if (this.#record.mark === null && (isFirst || this.isUnmarked)) this.#change({ mark: origin });
   }
 
   get #firstVoters(): readonly MemberId[] {
@@ -269,6 +267,13 @@ export class Admission {
     const fields = ["standing", "source", "mark", "known"] as const;
     if (fields.every((field) => next[field] === this.#record[field])) return;
     this.#options.write(next);
+    const before = this.#record;
     this.#record = next;
+    if (isRestored(next) && canTellMark(next) && !canTellMark(before)) this.#options.onMarked?.();
   }
+}
+
+/** Others only take the mark from a member that takes part. */
+function canTellMark({ standing, mark }: AdmissionRecord): boolean {
+  return standing === "admitted" && mark !== null;
 }

@@ -4,21 +4,25 @@ import { join } from "node:path";
 import type { Plain } from "@quorate/core";
 import { expect, onTestFinished, test } from "vitest";
 import type { PeerStatus } from "../peers/index.ts";
+import { member } from "../server/testing/membership-rig.ts";
 import type { Admission } from "./admission.ts";
 import { openAdmission, openHeard } from "./open.ts";
 import { newRecord, readRecord } from "./record.ts";
+import type { Standing } from "./record.ts";
 
 const nothing = () => undefined;
 const log = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 
-test("a restored member that misses the first entry gets the history's mark from another, and makes no second one", () => {
+/** Members that were restored from one snapshot. Each reaches only its `others`. */
+function restored() {
   const folder = mkdtempSync(join(tmpdir(), "quorate-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const running = new Map<string, Admission>();
-  const start = (self: string, others: readonly string[]): Admission => {
+  const start = (self: string, others: readonly string[], standing: Standing = "admitted"): Admission => {
     const dataDir = join(folder, self);
     mkdirSync(dataDir);
-    const record = newRecord("admitted", "hash");
+    const record = newRecord(standing, "hash");
+    const members = others.map((id) => member(id));
     const peers = {
       status: () => others.map((peer) => ({ peer }) as PeerStatus),
       ask: (to: unknown, question: Plain) => {
@@ -28,7 +32,7 @@ test("a restored member that misses the first entry gets the history's mark from
     };
     const admission = openAdmission({
       options: { dataDir, initialCluster: [], initialClusterState: "new", token: "test" },
-      identity: { version: 1, protocol: "raft", clusterId: "c", memberId: self, bootstrap: [], members: [] },
+      identity: { version: 1, protocol: "raft", clusterId: "c", memberId: self, bootstrap: [], members },
       admission: record,
       heard: openHeard(
         () => dataDir,
@@ -46,9 +50,33 @@ test("a restored member that misses the first entry gets the history's mark from
     running.set(self, admission);
     return admission;
   };
+  return { start, markOf: (id: string) => readRecord(join(folder, id))?.mark };
+}
 
+test("a restored member that misses the first entry gets the history's mark from another, and makes no second one", () => {
+  const { start, markOf } = restored();
   const [first, late] = [start("m1", ["m2", "m3"]), start("m3", ["m1", "m2"])];
   first.onFounded("a process of m1", false);
   late.onFounded("a process of m3", false);
-  expect(readRecord(join(folder, "m3"))?.mark).toBe("a process of m1");
+  expect(markOf("m3")).toBe("a process of m1");
+});
+
+test("a member that is told the mark before it applies the entry passes it on", () => {
+  const { start, markOf } = restored();
+  const [first, second, late] = [start("m1", ["m2"]), start("m2", ["m1", "m3"]), start("m3", ["m2"])];
+  first.onFounded("a process of m1", false);
+  second.onFounded("a process of m1", false);
+  late.onFounded("a process of m3", false);
+  expect(markOf("m3")).toBe("a process of m1");
+});
+
+test("a member that is told the mark before it takes part passes it on once it does", () => {
+  const { start, markOf } = restored();
+  const [first, second, late] = [start("m1", ["m2"]), start("m2", ["m1", "m3"], "joining"), start("m3", ["m2"])];
+  second.onAnswer("m3", late.answer("m2", second.question()));
+  first.onFounded("a process of m1", false);
+  second.onAnswer("m1", first.answer("m2", second.question()));
+  const voters = ["m1", "m3"];
+  for (const by of voters) second.onListed(by, { own: "new", voters, deciding: voters });
+  expect([second.isAdmitted, markOf("m3")]).toEqual([true, "a process of m1"]);
 });
