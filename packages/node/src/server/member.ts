@@ -38,7 +38,7 @@ import { FirstElection } from "./first-election.ts";
 import { untilOthersKnow } from "./former-leader.ts";
 import { forwardTo } from "./forwarding.ts";
 import { memoryShares } from "../memory.ts";
-import { demandFitting, mayBeUnbearable } from "./command-limits.ts";
+import { demandFitting, isSendable, mayBeUnbearable } from "./command-limits.ts";
 import { LeaseCalls } from "./lease-calls.ts";
 import { Lessor } from "./lessor.ts";
 import { answers, readQuestion } from "./member-words.ts";
@@ -167,7 +167,14 @@ export class Member implements Backend {
     if (mayBeUnbearable(command) || this.#space.wouldRaise(command)) {
       await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
     }
-    demandFitting(this.store(), command);
+    try {
+      demandFitting(this.store(), command);
+    } catch (error) {
+      // It may have been carried out while the store was smaller, or through a member with more memory.
+      const answer = isSendable(command) ? (this.#replication.repeatedAnswerTo?.(command) ?? null) : null;
+      if (answer === null) throw error;
+      return answer;
+    }
     const refusal = this.#space.refusalOf(command);
     if (refusal !== null) {
       const refused = await refusal;

@@ -60,6 +60,8 @@ export type Replication = {
   readonly ready: Promise<void>;
   /** See `Proposals`. */
   propose(command: ClientCommand, onlyTo?: NodeId | null): Promise<StoreResult>;
+  /** The answer to a session's request that this member has applied before, or null. */
+  repeatedAnswerTo?(command: ClientCommand): StoreResult | null;
   linearize(): Promise<void>;
   /** Accepts another member's commands. Returns null if they are invalid. */
   takeForwarded(commands: readonly Plain[]): Promise<ForwardVerdict> | null;

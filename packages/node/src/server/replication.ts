@@ -49,7 +49,7 @@ import { Inbox } from "./inbox.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
 import { isUpkeep, Overload } from "./overload.ts";
-import { once } from "./session-machine.ts";
+import { once, repeatedAnswerTo } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
 import { RepeatedAnswers } from "./repeated-answers.ts";
@@ -276,6 +276,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   propose(command: ClientCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
     return this.#proposals.propose(command, onlyTo);
+  }
+
+  repeatedAnswerTo(command: ClientCommand): StoreResult | null {
+    return repeatedAnswerTo(this.#applier.replica.state, command);
   }
 
   linearize(): Promise<void> {

@@ -173,6 +173,15 @@ function onRequest(
   }
 }
 
+/** The answer to a request whose number has been carried out in `state`. Null for all other commands. */
+export function repeatedAnswerTo(state: OnceState, command: ClientCommand): StoreResult | null {
+  if (command.type !== "sessionRequest") return null;
+  const name = namedBy(command.client)?.session;
+  const results = state.sessions.find(({ session }) => session === name)?.results ?? [];
+  const isKnown = results.some(({ sequence }) => sequence === command.sequence);
+  return isKnown ? onRequest(state, command, Infinity).result.result : null;
+}
+
 /**
  * The first answer to a lease grant would promise too much time, since some of the lease's time has passed when its client
  * repeats the request.
