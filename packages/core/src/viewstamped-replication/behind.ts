@@ -24,17 +24,19 @@ export function onEarlierEpoch(config: Config, state: VrState, from: NodeId, mes
   const { commitNumber } = state.volatile;
   if (!areNumbersPossible(config, message) || message.after >= commitNumber) return unchanged(state);
   const step = sendLog(config, state, from, message, commitNumber);
-  return { ...step, effects: step.effects.map(inViewOfSnapshot) };
+  return { ...step, effects: step.effects.map(inViewOfContent) };
 }
 
 /**
- * A node that recovers, or was replaced, may have a snapshot of a view that it has not entered. Its chunks name that view, or the receiver
- * would drop them as impossible, and might ask this node again without end.
+ * A node that recovers, or was replaced, may have a snapshot or entries of a view that it has not entered. Its messages name that view,
+ * or the receiver would drop them as impossible, and might ask this node again without end.
  */
-function inViewOfSnapshot(effect: VrEffect): VrEffect {
-  return effect.type === "send" && effect.message.type === "newSnapshot"
-    ? { ...effect, message: { ...effect.message, view: Math.max(effect.message.view, effect.message.indexView) } }
-    : effect;
+function inViewOfContent(effect: VrEffect): VrEffect {
+  if (effect.type !== "send") return effect;
+  const { message } = effect;
+  if (message.type !== "newSnapshot" && message.type !== "newState") return effect;
+  const last = message.type === "newSnapshot" ? message.indexView : (message.entries.at(-1)?.view ?? 0);
+  return { ...effect, message: { ...message, view: Math.max(message.view, last) } };
 }
 
 /** This node is behind. */
