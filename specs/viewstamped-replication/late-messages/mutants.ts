@@ -55,5 +55,16 @@ export default mutants([
     parameters: { prefix: "two recoveries" },
     property: "leaderCompleteness",
   },
+  {
+    id: "committed-part-as-log",
+    about:
+      "The committed operations for a node of an earlier epoch look like a whole log, and it begins a view with them.",
+    source: "A bug of this implementation",
+    file: "../../../packages/core/src/viewstamped-replication/behind.ts",
+    find: `.map(asPartOfLog)`,
+    replace: "",
+    parameters: { prefix: "asked twice", heartbeats: 1 },
+    property: "leaderCompleteness",
+  },
   ...guardMutants,
 ]);

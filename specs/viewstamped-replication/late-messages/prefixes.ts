@@ -207,6 +207,22 @@ const view4: Steps = [
 
 const sameGroup = reconfigure("n1", names(3));
 const heartbeat: Steps = [{ node: "n1", timeout: "heartbeat" }, { lose: ({ to }) => to === "n2" }];
+
+const askedTwice: Steps = [
+  // n1 and n3 commit x in the next epoch. Only n1 knows that, and n2 has missed everything.
+  ...view1,
+  sameGroup,
+  { deliver: among("n1", "n3") },
+  broadcast("n1", "x"),
+  { deliver: among("n1", "n3"), until: ofType("commit") },
+  { lose: "all" },
+  // n2 is the next primary, and asks n3 twice for the end of its epoch.
+  { stop: "n1" },
+  { node: "n3", timeout: "silence" },
+  { deliver: ofType("doViewChange") },
+  { node: "n2", request: { type: "reportLoss", node: nodeId("n3") } },
+];
+
 const usual = { nodes: 3, joining: 0, behind: "n3", losesDisk: false };
 
 export const PREFIXES = {
@@ -222,6 +238,7 @@ export const PREFIXES = {
   "longer log": { ...usual, steps: [...acknowledged(broadcast("n1", "y")), ...view4, ...heartbeat] },
   "longer log and epoch": { ...usual, steps: [...acknowledged(sameGroup), ...heartbeat] },
   "two changes": { ...usual, steps: twoChanges },
+  "asked twice": { ...usual, behind: "n2", steps: askedTwice },
 } satisfies { readonly [name: string]: Prefix };
 
 function broadcast(node: string, ...commands: readonly string[]): Steps[number] {

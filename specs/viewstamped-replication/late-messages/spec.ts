@@ -38,6 +38,7 @@ export default spec({
       "longer log",
       "longer log and epoch",
       "two changes",
+      "asked twice",
     ]),
     silences: integer("how often a node misses its primary, at most", { min: 0, max: 3, default: 0 }),
     heartbeats: integer("heartbeat timeouts per run, at most", { min: 0, max: 3, default: 0 }),

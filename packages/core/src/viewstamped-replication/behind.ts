@@ -24,7 +24,17 @@ export function onEarlierEpoch(config: Config, state: VrState, from: NodeId, mes
   const { commitNumber } = state.volatile;
   if (!areNumbersPossible(config, message) || message.after >= commitNumber) return unchanged(state);
   const step = sendLog(config, state, from, message, commitNumber);
-  return { ...step, effects: step.effects.map(inViewOfContent) };
+  return { ...step, effects: step.effects.map(inViewOfContent).map(asPartOfLog) };
+}
+
+/**
+ * By the time that an answer arrives, its receiver may be in this epoch, and have asked for the whole log. So it must not look like the end
+ * of that, or a view would begin without the operations after the commit-number.
+ */
+function asPartOfLog(effect: VrEffect): VrEffect {
+  return effect.type === "send" && effect.message.type === "newState"
+    ? { ...effect, message: { ...effect.message, opNumber: effect.message.commitNumber + 1 } }
+    : effect;
 }
 
 /**

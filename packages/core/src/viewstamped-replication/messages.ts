@@ -54,7 +54,7 @@ export type GetState = Header & {
   readonly snapshot: OpNumber;
   readonly chunks: number;
 };
-/** The log after `after`, or its beginning: the sender's log ends with `opNumber`. */
+/** The log after `after`, or its beginning: the sender's log ends with `opNumber`. For an earlier epoch, see `asPartOfLog`. */
 export type NewState = Header & {
   readonly type: "newState";
   readonly after: OpNumber;
