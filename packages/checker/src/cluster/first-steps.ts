@@ -107,7 +107,7 @@ export class FirstSteps {
       if (until !== undefined && this.#selects("until", until, envelope)) return;
       this.inFlight.splice(at, 1);
       const node = outcomes.receivers[envelope] as number;
-      this.#apply(node, outcomes.receive(node, this.locals[node] as number, envelope));
+      this.#apply(node, outcomes.beforeSearch(node, this.locals[node] as number, envelope));
       this.#flush();
     }
     this.#fail(
@@ -143,7 +143,7 @@ export class FirstSteps {
   #happen(node: number, happening: Happening): void {
     const { outcomes } = this.#system;
     const id = internResult(this.#place, [], outcomes.happenings, happening);
-    this.#apply(node, outcomes.happen(node, this.locals[node] as number, id));
+    this.#apply(node, outcomes.beforeSearch(node, this.locals[node] as number, ~id));
   }
 
   #apply(node: number, outcome: number): void {

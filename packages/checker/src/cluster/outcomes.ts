@@ -72,6 +72,8 @@ export class Outcomes {
   readonly #nodes: ReadonlyMap<string, number>;
   /** (A node's local state, message or other happening) to outcome, see `rowOf` and `keyOf`. */
   readonly #known = new RowMap();
+  /** The same for `beforeSearch`. */
+  readonly #knownBefore = new RowMap();
   /** By node: how many messages to it there are. */
   readonly #received: number[];
   readonly #receipts: number[] = [];
@@ -162,6 +164,21 @@ export class Outcomes {
   }
 
   /**
+   * The outcome of a step before the initial state. The search computes its own if it takes the same step, since symmetry compares a
+   * state with its twins only if something is computed for it.
+   *
+   * @param what as for `recall`
+   */
+  beforeSearch(node: number, local: number, what: number): number {
+    const row = this.rowOf(node, local);
+    const known = this.#knownBefore.get(row, keyOf(what));
+    if (known !== ABSENT) return known;
+    const outcome = this.#compute(node, local, what);
+    this.#knownBefore.add(row, keyOf(what), outcome);
+    return outcome;
+  }
+
+  /**
    * A cached outcome, or ABSENT.
    *
    * @param what a message by its id, or any other happening by the complement of its id
@@ -194,8 +211,7 @@ export class Outcomes {
   }
 
   #learn(node: number, local: number, what: number): number {
-    const happening = what >= 0 ? this.receiptOf(what) : ~what;
-    const outcome = this.#compute(node, local, what, this.happenings.value(happening));
+    const outcome = this.#compute(node, local, what);
     this.#known.add(this.rowOf(node, local), keyOf(what), outcome);
     if (what >= 0 && outcome === NOTHING_HAPPENS)
       this.ignored.add(this.rowOf(node, local), this.columns[what] as number);
@@ -212,7 +228,8 @@ export class Outcomes {
     return receipt;
   }
 
-  #compute(node: number, local: number, what: number, happening: Happening): number {
+  #compute(node: number, local: number, what: number): number {
+    const happening = this.happenings.value(what >= 0 ? this.receiptOf(what) : ~what);
     const context = this.#contexts[node] as NodeContext;
     const before = (this.locals[node] as Table<Local>).value(local);
     const changed = change(context, before, happening);
