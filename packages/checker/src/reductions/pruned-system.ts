@@ -23,6 +23,7 @@ export class PrunedSystem extends Layer<ClusterSystem> {
   readonly #dead: DeadMessages;
   readonly #shortcuts: Shortcuts | null;
   readonly #check: EquivalenceCheck | null;
+  readonly #twinsOf: (state: Cursor) => readonly Cursor[];
   readonly #sink: PrunedSink;
 
   /**
@@ -42,6 +43,7 @@ export class PrunedSystem extends Layer<ClusterSystem> {
     system.wakeBesideFaults();
     this.#dead = dead;
     this.#shortcuts = shortcuts;
+    this.#twinsOf = twinsOf;
     const equivalents = shortcuts?.equivalents?.areFound === true ? shortcuts.equivalents : null;
     this.#check = equivalents === null ? null : new EquivalenceCheck(system, equivalents);
     this.#sink = new PrunedSink(system, dead, twinsOf, shortcuts, equivalents);
@@ -65,7 +67,7 @@ export class PrunedSystem extends Layer<ClusterSystem> {
     this.#dead.catchUp();
     if (this.#shortcuts?.covered?.has(sink) === true) return;
     this.#check?.look();
-    this.#shortcuts?.restarts?.look();
+    this.#shortcuts?.restarts?.look(this.#twinsOf);
     this.below.successors(this.#sink.before(sink));
   }
 

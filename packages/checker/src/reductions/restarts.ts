@@ -110,8 +110,12 @@ export class Restarts {
     return isCrash;
   }
 
-  /** Evaluates the properties in all states that are left out in favour of the one at `from`: some of its nodes are still down. */
-  look(): void {
+  /**
+   * Evaluates the properties in all states that are left out in favour of the one at `from`: some of its nodes are still down.
+   *
+   * @param twinsOf the states that a state stands for, see src/symmetry
+   */
+  look(twinsOf: (state: Cursor) => readonly Cursor[]): void {
     const { from } = this.#system;
     if (this.#always.some(({ parts }) => (parts & ~this.#partsRead) !== 0)) this.#lookAtParts();
     if (this.#looked.has(from, this.#nowhere)) return;
@@ -125,6 +129,8 @@ export class Restarts {
       isCopied = true;
     }
     if (!isCopied) return;
+    // No state in which the node is down is compared with its twins, so an observer might hear only their restarts.
+    for (const twin of twinsOf(from)) this.#hear(twin);
     this.#evaluator?.catchUp();
     try {
       this.#bringDown(0, this.#downMax);
@@ -140,10 +146,15 @@ export class Restarts {
    * full system has no such state.
    */
   lookAtEnd(): void {
-    const { to, historyAt, histories } = this.#system;
-    const own = histories.idOf(to.words, to.at + historyAt);
+    this.#hear(this.#system.to);
+  }
+
+  /** Checks that no observer hears a restart that may have led to a state. */
+  #hear({ words, at }: Cursor): void {
+    const { historyAt, histories } = this.#system;
+    const own = histories.idOf(words, at + historyAt);
     for (let node = 0; node < this.#nodes; node++) {
-      const restart = this.#restartTo(node, to.words[to.at + node] as number);
+      const restart = this.#restartTo(node, words[at + node] as number);
       if (restart !== 0 && this.#isHeard(restart, own)) this.isRefuted = true;
     }
   }

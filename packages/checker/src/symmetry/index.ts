@@ -3,6 +3,7 @@
 import type { Cluster } from "../cluster/cluster.ts";
 import { ClusterSystem } from "../cluster/system.ts";
 import type { Cursor } from "../engine/frontier.ts";
+import { RowMap } from "../engine/row-map.ts";
 import type { System } from "../engine/system.ts";
 import type { Model } from "../model/model.ts";
 import { ModelSystem } from "../model/system.ts";
@@ -39,7 +40,8 @@ export class SymmetryReduction {
     this.obstacle = count > 1 ? null : hasNames ? NO_EXCHANGE : NO_NAMES;
     this.#images = new Images(places, seed);
     this.#twins = new Twins(this.#images);
-    this.#shared = { steps: system instanceof ClusterSystem ? new TwinSteps(system, this.#images) : null, fault: null };
+    const steps = system instanceof ClusterSystem ? new TwinSteps(system, this.#images) : null;
+    this.#shared = { steps, down: new RowMap(), fault: null };
     this.checked = this.#checked(system, new Orbits(this.#images));
   }
 

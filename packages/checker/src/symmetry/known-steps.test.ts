@@ -6,6 +6,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { run } from "../run.ts";
 import { automata } from "../testing/automaton.ts";
 import type { AutomataOptions, Automaton } from "../testing/automaton.ts";
+import { searchReduced } from "../testing/reduced.ts";
 import { send, set } from "../testing/scripted.ts";
 
 type Table = Automaton["config"];
@@ -39,5 +40,43 @@ describe("a step of the prefix is compared with its twins when the search takes 
     const bob: Table = { "new go": ["new", send("bob", "note")], "new note": ["bad"] };
     const subject = automata({ ada, bob }, { ...asked(0), prefix: [go, { deliver: "all" }] });
     expect(await failureOf(subject)).toContain("interchangeable");
+  });
+});
+
+describe("a restart is compared with its twins", () => {
+  const late = { ...asked(3), faults: { crashRecovery: 1 } };
+  const endOf = (subject: Cluster): string => {
+    const { ending } = searchReduced(subject).explorer;
+    return ending?.type === "failed" ? ending.error.message : (ending?.type ?? "holds");
+  };
+
+  test("if it can't follow the crash at once", () => {
+    const table = (last: string): Table => ({ "new go": ["KEPT"], "KEPT start": [last] });
+    expect(endOf(automata({ ada: table("BACK"), bob: table("BAD") }, late))).toContain("interchangeable");
+    expect(endOf(automata({ ada: table("BACK"), bob: table("BACK") }, late))).toBe("holds");
+  });
+
+  test.each([
+    { ada: 0, bob: 2, end: "interchangeable" },
+    { ada: 1, bob: 2, end: "interchangeable" },
+    { ada: 1, bob: 1, end: "holds" },
+    { ada: 0, bob: 0, end: "holds" },
+  ])("if an observer notes ada's as $ada and bob's as $bob", ({ ada, bob, end }) => {
+    const table: Table = { "new go": ["KEPT"], "KEPT start": ["back"] };
+    const subject = automata(
+      { ada: table, bob: table },
+      {
+        ...late,
+        observers: {
+          seen: {
+            initial: 0,
+            observe: (seen, { type, disk, node }) =>
+              type === "start" && disk === "KEPT" ? (node === "ada" ? ada : bob) : seen,
+          },
+        },
+        always: { isLow: ({ history }) => history.seen < 2 },
+      },
+    );
+    expect(endOf(subject)).toContain(end);
   });
 });

@@ -1,5 +1,7 @@
 import { ClusterSystem } from "../cluster/system.ts";
 import { EverySuccessor } from "../engine/every-successor.ts";
+import { ABSENT } from "../engine/pair-map.ts";
+import type { RowMap } from "../engine/row-map.ts";
 import type { Sink, System } from "../engine/system.ts";
 import { Layer } from "../reductions/layer.ts";
 import { successorsOf } from "../trace/trace.ts";
@@ -18,6 +20,8 @@ import { Twins } from "./twins.ts";
 export type SharedChecks = {
   /** Null for a model. */
   readonly steps: TwinSteps | null;
+  /** The nodes that were down in a compared state, by `Outcomes.rowOf` and the state's histories. */
+  readonly down: RowMap;
   /** The first difference between twins. */
   fault: AsymmetryError | null;
 };
@@ -113,8 +117,28 @@ export class SymmetricSystem extends Layer<System> {
   #compareIfNew(steps: Steps, system: System, sink: Sink): void {
     const computed = this.#computed;
     system[steps](sink);
-    if (this.#computed !== computed) this.#stepCheck.check(steps);
+    if (this.#meetsRestart() || this.#computed !== computed) this.#stepCheck.check(steps);
     this.#shared.steps?.check();
+  }
+
+  /**
+   * Whether a node is down that never was with this disk and these histories. Nothing may have to be computed for its restart: `Restarts`
+   * does that ahead, in other states.
+   */
+  #meetsRestart(): boolean {
+    const { outcomes, histories, historyAt } = this.#cluster as ClusterSystem;
+    const { words, at, notes } = this.from;
+    let isNew = false;
+    for (let node = 0; node < outcomes.nodes; node++) {
+      const local = words[at + node] as number;
+      if (outcomes.locals[node]?.value(local).status !== "down") continue;
+      const row = outcomes.rowOf(node, local);
+      notes.histories ||= histories.idOf(words, at + historyAt);
+      if (this.#shared.down.get(row, notes.histories) !== ABSENT) continue;
+      this.#shared.down.add(row, notes.histories, 0);
+      isNew = true;
+    }
+    return isNew;
   }
 
   /**
