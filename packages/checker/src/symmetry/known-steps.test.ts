@@ -4,7 +4,7 @@ import { nodeId } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import type { Cluster } from "../cluster/cluster.ts";
 import { run } from "../run.ts";
-import { automata } from "../testing/automaton.ts";
+import { automata, neverSeen } from "../testing/automaton.ts";
 import type { AutomataOptions, Automaton } from "../testing/automaton.ts";
 import { searchReduced } from "../testing/reduced.ts";
 import { send, set } from "../testing/scripted.ts";
@@ -79,4 +79,19 @@ describe("a restart is compared with its twins", () => {
     );
     expect(endOf(subject)).toContain(end);
   });
+});
+
+test("one node ignores a message, and the other one has an output that only matters later", async () => {
+  const table = (self: string, speaks: boolean): Table => ({
+    "new go": ["busy", send(self, "note"), set("tick")],
+    "busy tick": ["busy", send("hub", "alarm")],
+    ...(speaks ? { "busy note": ["busy", { type: "output", output: { type: "noted" } }] } : {}),
+  });
+  const hub: Table = { "new alarm": ["alarmed"] };
+  const options = { ...asked(0), ...neverSeen(["alarm alarmed", "note busy"]), network: { consumes: true } };
+  const endOf = (ada: boolean, bob: boolean): Promise<string> =>
+    failureOf(automata({ ada: table("ada", ada), bob: table("bob", bob), hub }, options));
+  expect(await endOf(false, true)).toContain("interchangeable");
+  expect(await endOf(true, false)).toContain("interchangeable");
+  expect([await endOf(true, true), await endOf(false, false)]).toEqual(["violated", "holds"]);
 });

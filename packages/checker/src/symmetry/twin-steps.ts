@@ -81,12 +81,22 @@ export class TwinSteps {
       for (let permutation = 1; permutation < this.count; permutation++) {
         const place = this.#placeOf(step, permutation);
         const twin = this.#known.get(place.row, place.column);
-        if (twin === ABSENT) continue;
+        if (twin === ABSENT) {
+          if (this.#isIgnoredInTwin(step, permutation)) throw this.#difference(outcome, NOTHING_HAPPENS, permutation);
+          continue;
+        }
         this.#compare(outcome, twin, permutation);
         // That one was compared with all earlier ones.
         if (twin !== outcome) break;
       }
     }
+  }
+
+  /** An ignored message has no outcome of its own. States may not show the difference: in a partition, or with `network.consumes`. */
+  #isIgnoredInTwin(step: NodeStep, permutation: number): boolean {
+    if (step.what < 0) return false;
+    const { node, local, what } = this.twinOf(step, permutation);
+    return this.#outcomes.recall(node, local, what) === NOTHING_HAPPENS;
   }
 
   /** A node that restarts at once is never down in an expanded state, so only its outcome shows the order of its sets afterwards. */
@@ -116,8 +126,14 @@ export class TwinSteps {
 
   #compare(outcome: number, twin: number, permutation: number): void {
     if (this.#keyOf(outcome, permutation) === this.#keyOf(twin, 0)) return;
-    const [own, other] = [outcome, twin].map((of) => encode(this.#outcomes.events[of] ?? null));
-    throw new AsymmetryError(
+    throw this.#difference(outcome, twin, permutation);
+  }
+
+  #difference(outcome: number, twin: number, permutation: number): AsymmetryError {
+    const [own, other] = [outcome, twin].map((of) =>
+      of === NOTHING_HAPPENS ? "the message is ignored" : encode(this.#outcomes.events[of] ?? null),
+    );
+    return new AsymmetryError(
       `symmetry declares names as interchangeable, but they are not (${namesText(this.#names(permutation))}). A node's next state, ` +
         `its messages that can arrive, or its timers differ.\nOne step:\n  ${own}\nWith exchanged names:\n  ${other}`,
     );
