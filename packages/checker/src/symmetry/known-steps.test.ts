@@ -2,7 +2,7 @@
 
 import { nodeId } from "@quorate/core";
 import { describe, expect, test } from "vitest";
-import type { Cluster } from "../cluster/cluster.ts";
+import type { Cluster, NodeEvent } from "../cluster/cluster.ts";
 import { run } from "../run.ts";
 import { automata, neverSeen } from "../testing/automaton.ts";
 import type { AutomataOptions, Automaton } from "../testing/automaton.ts";
@@ -78,6 +78,17 @@ describe("a restart is compared with its twins", () => {
       },
     );
     expect(endOf(subject)).toContain(end);
+  });
+
+  test("if an observer notes bob's only after an alarm", () => {
+    const table: Table = { "new go": ["KEPT", send("hub", "alarm")], "KEPT start": ["back"] };
+    const observe = (seen: number, { type, node, disk }: NodeEvent<Automaton>): number =>
+      disk === "ALARMED" ? 1 : type === "start" && disk === "KEPT" && node === "bob" ? 2 * seen : seen;
+    const subject = automata(
+      { ada: table, bob: table, hub: { "new alarm": ["ALARMED"] } },
+      { ...late, observers: { seen: { initial: 0, observe } }, always: { isLow: ({ history }) => history.seen < 2 } },
+    );
+    expect(endOf(subject)).toContain("interchangeable");
   });
 });
 
