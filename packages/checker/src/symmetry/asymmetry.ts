@@ -97,7 +97,7 @@ function noteLists(value: unknown, name: string, lists: Set<string>): void {
 
 interface Step {
   readonly action: ActionDescription;
-  /** The fingerprint of the state to which it leads, after a permutation. */
+  /** The fingerprints of its subject and of the state to which it leads, after a permutation. */
   readonly key: string;
   readonly text: string;
   /** The state to which it leads. */
@@ -112,7 +112,8 @@ function stepsFrom(system: System, images: Images, state: Cursor, permutation: n
   return successorsOf(system, false).map((successor) => {
     const action = system.describeAction(successor.action, successor.detail);
     orbits.begin(successor);
-    const key = `${action.name} ${orbits.sumsLo[permutation]} ${orbits.sumsHi[permutation]}`;
+    const mark = images.markOf(images.places.subjectOf(found, successor.action, successor.detail), permutation);
+    const key = `${action.name} ${mark} ${orbits.sumsLo[permutation]} ${orbits.sumsHi[permutation]}`;
     const state = system.describeState(successor);
     const text = stepText([before, { action, state }], 1);
     return { action, key, text: text.replace(/^2\. /, ""), state };

@@ -5,6 +5,7 @@ import type { Conditions } from "../cluster/budgets.ts";
 import type { Client, Cluster, Envelope } from "../cluster/cluster.ts";
 import type { Local } from "../cluster/local.ts";
 import type { ClusterSystem } from "../cluster/system.ts";
+import type { Cursor } from "../engine/frontier.ts";
 import type { ActionDescription } from "../engine/system.ts";
 import type { Table } from "../engine/table.ts";
 import { isEqual } from "../values/equal.ts";
@@ -18,7 +19,7 @@ import {
 } from "./cluster-records.ts";
 import type { Symmetry } from "./declaration.ts";
 import { Permutations } from "./permutations.ts";
-import type { Places } from "./places.ts";
+import type { PlacedValue, Places } from "./places.ts";
 import { byContent, hasOtherOrders, inOrder, renamed } from "./renaming.ts";
 import type { Orders, Permutation } from "./renaming.ts";
 
@@ -109,6 +110,14 @@ export class ClusterPlaces implements Places {
     if (place === this.slots) return outcomes.envelope(value as Envelope<Signature>);
     if (place >= linksAt) for (const envelope of value as readonly Envelope<Signature>[]) outcomes.envelope(envelope);
     return this.table(place).intern(value);
+  }
+
+  subjectOf({ words, at }: Cursor, action: number, detail: number): PlacedValue | null {
+    const { node, message } = this.#system.describeAction(action, detail).details;
+    if (message !== undefined) return { place: this.slots, value: detail };
+    if (typeof node !== "string") return null;
+    const place = this.#nodes.indexOf(node);
+    return { place, value: words[at + place] as number };
   }
 
   renamedAction({ name, details }: ActionDescription, names: Permutation): ActionDescription {

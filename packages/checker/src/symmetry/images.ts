@@ -11,7 +11,7 @@ import { encode } from "../values/encode.ts";
 import { isEqual } from "../values/equal.ts";
 import { Hasher } from "../values/hash.ts";
 import { AsymmetryError } from "./asymmetry-error.ts";
-import type { Places } from "./places.ts";
+import type { PlacedValue, Places } from "./places.ts";
 
 /** One place, with the forms of its values. */
 export class PlaceImages {
@@ -93,6 +93,13 @@ export class Images {
   /** Whether the spec makes a value as it is here, see `areFound`. */
   isFound(place: number, value: number): boolean {
     return (this.at(place).formOf[value] ?? 0) > 0;
+  }
+
+  /** Half of the fingerprint of a value and its place after a permutation; 0 for none. */
+  markOf(subject: PlacedValue | null, permutation: number): number {
+    if (subject === null) return 0;
+    const form = this.form(subject.place, subject.value);
+    return this.at(subject.place).lo[form * this.count + permutation] as number;
   }
 
   /** A value with this form. */

@@ -1,4 +1,4 @@
-/** Steps that are computed before the search comes to a state in which they can happen. */
+/** Wrong declarations that only show in a state for which nothing has to be computed any more. */
 
 import { nodeId } from "@quorate/core";
 import { describe, expect, test } from "vitest";
@@ -105,4 +105,39 @@ test("one node ignores a message, and the other one has an output that only matt
   expect(await endOf(false, true)).toContain("interchangeable");
   expect(await endOf(true, false)).toContain("interchangeable");
   expect([await endOf(true, true), await endOf(false, false)]).toEqual(["violated", "holds"]);
+});
+
+describe("an observer overlooks bob, though the first state has the same successors as its twin", () => {
+  const noting = (isNoted: (event: NodeEvent<Automaton>) => boolean): AutomataOptions => ({
+    observers: { seen: { initial: 0, observe: (seen, event) => (isNoted(event) ? 1 : seen) } },
+  });
+
+  test("as the node of a request", async () => {
+    const subject = automata(
+      { ada: {}, bob: {} },
+      {
+        ...asked(0),
+        ...noting(({ type, node }) => type === "input" && node === "ada"),
+        faults: { crashStop: 1 },
+        step: {
+          calm: (before, after) => before.nodes.every(({ up }) => up) || before.history.seen === after.history.seen,
+        },
+      },
+    );
+    expect((await run(subject)).verdict).toBe("violated");
+    expect(await failureOf(subject)).toMatch(/In this state:.*request go.*With exchanged names:.*request go/s);
+  });
+
+  test("as the sender of a message that stays in flight", async () => {
+    const table: Table = { "new start": ["new", send("hub", "note")] };
+    const subject = automata(
+      { ada: table, bob: table, hub: { "new note": ["done"] } },
+      {
+        ...asked(0),
+        ...noting((event) => event.type === "input" && event.input.type === "receive" && event.input.from === "ada"),
+        network: { duplication: "unlimited" },
+      },
+    );
+    expect(await failureOf(subject)).toContain("interchangeable");
+  });
 });

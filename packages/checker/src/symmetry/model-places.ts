@@ -61,6 +61,11 @@ export class ModelPlaces implements Places {
     return this.table(place).intern(value);
   }
 
+  /** Each state of a model is compared, so it does not matter which transition leads to which successor. */
+  subjectOf(): null {
+    return null;
+  }
+
   renamedAction({ name, details }: ActionDescription, names: Permutation): ActionDescription {
     return { name, details: renamed(details, names) };
   }

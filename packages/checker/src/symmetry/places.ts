@@ -1,7 +1,11 @@
+import type { Cursor } from "../engine/frontier.ts";
 import type { ActionDescription } from "../engine/system.ts";
 import type { Table } from "../engine/table.ts";
 import type { Permutations } from "./permutations.ts";
 import type { Permutation } from "./renaming.ts";
+
+/** A value of a place, by its id. */
+export type PlacedValue = { readonly place: number; readonly value: number };
 
 /**
  * The effect of exchanged names on the states of a cluster or a model. A place is a slot of the state, by its number, or the bag,
@@ -30,6 +34,8 @@ export interface Places {
   hasOtherOrders(place: number, value: unknown): boolean;
   /** The id of a value in the table of `place`. */
   intern(place: number, value: unknown): number;
+  /** The message or the node's local state that a transition from `state` is about, if any. */
+  subjectOf(state: Cursor, action: number, detail: number): PlacedValue | null;
   /** An action with other names. */
   renamedAction(action: ActionDescription, names: Permutation): ActionDescription;
 }

@@ -91,6 +91,7 @@ class SuccessorSums extends EverySuccessor {
   readonly lo: Int32Array;
   readonly hi: Int32Array;
   readonly #system: System;
+  readonly #images: Images;
   readonly #orbits: Orbits;
   /** False for the results of timers. They may be beyond their budgets, where no property applies. */
   #areTransitions = true;
@@ -99,6 +100,7 @@ class SuccessorSums extends EverySuccessor {
   constructor(system: System, images: Images, count: number) {
     super();
     this.#system = system;
+    this.#images = images;
     this.#orbits = new Orbits(images, count);
     this.lo = new Int32Array(count);
     this.hi = new Int32Array(count);
@@ -131,12 +133,15 @@ class SuccessorSums extends EverySuccessor {
     return isBroken;
   }
 
-  emit(length: number, _lo: number, _hi: number, _notes: Notes, action: number): boolean {
+  emit(length: number, _lo: number, _hi: number, _notes: Notes, action: number, detail: number): boolean {
     this.#orbits.look({ words: this.words, at: 0, length });
     const { sumsLo, sumsHi } = this.#orbits;
     const step = 2 * action + (this.#areTransitions && this.#system.isSuspect && this.#breaksNodeStep(length) ? 1 : 0);
+    // Two transitions may have each other's successors in the twin. A later state may have only one of them, and is not compared.
+    const subject = this.#images.places.subjectOf(this.#system.from, action, detail);
     for (let index = 0; index < this.lo.length; index++) {
-      const first = scrambled((sumsLo[index] as number) ^ scrambled((sumsHi[index] as number) + step));
+      const mark = step ^ this.#images.markOf(subject, index);
+      const first = scrambled((sumsLo[index] as number) ^ scrambled((sumsHi[index] as number) + mark));
       this.lo[index] = (this.lo[index] as number) + first;
       this.hi[index] = (this.hi[index] as number) + scrambled((sumsHi[index] as number) ^ first);
     }
