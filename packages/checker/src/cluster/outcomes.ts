@@ -165,9 +165,7 @@ export class Outcomes {
 
   /**
    * The outcome of a step before the initial state. The search computes its own if it takes the same step, since symmetry compares a
-   * state with its twins only if something is computed for it.
-   *
-   * @param what as for `recall`
+   * state with its twins only if something is computed for it. `what` is as for `recall`.
    */
   beforeSearch(node: number, local: number, what: number): number {
     const row = this.rowOf(node, local);
@@ -247,9 +245,7 @@ export class Outcomes {
     return outcome;
   }
 
-  /**
-   * Interns a local state. If it can't, the state in memory is not plain data, and the error names the step that returned it.
-   */
+  /** Interns a local state. If it can't, the state in memory is not plain data, and the error names the step that returned it. */
   #internLocal(context: NodeContext, happening: Happening, before: Local, after: Local): number {
     const table = this.locals[this.nodeIndex(context.id)] as Table<Local>;
     if (after.status !== "up") return table.intern(after);
