@@ -10,21 +10,37 @@ import { compareAt, partOf, positionOf } from "./read.ts";
 
 /** The tree with `entry`, which replaces the entry with the same key. O(log n). */
 export function put<T, K>(order: Order<T, K>, tree: Tree<T, K>, entry: NoInfer<T>): Tree<T, K> {
-  const parts = putBelow(order, tree, entry, order.keyOf(entry));
-  return parts.length === 1 ? itemAt(parts, 0) : innerOf(parts);
+  const parts = putBelow(order, tree, entry, order.keyOf(entry), true);
+  return parts.length === 1 ? rootOf(itemAt(parts, 0)) : innerOf(parts);
 }
 
-/** The nodes that replace `node`, usually one. */
-function putBelow<T, K>(order: Order<T, K>, node: Tree<T, K>, entry: T, key: K): readonly Tree<T, K>[] {
+/** The nodes that replace `node`, usually one. `isLast` says whether it is the last of its level. */
+function putBelow<T, K>(
+  order: Order<T, K>,
+  node: Tree<T, K>,
+  entry: T,
+  key: K,
+  isLast: boolean,
+): readonly Tree<T, K>[] {
   if ("runs" in node) return putInLeaf(order, node, entry, key);
   const at = partOf(order, node.firsts, key);
-  const parts = putBelow(order, itemAt(node.children, at), entry, key);
-  if (parts.length === 1) return [withChild(node, at, itemAt(parts, 0))];
+  const before = itemAt(node.children, at);
+  const isAtEnd = isLast && at === node.children.length - 1;
+  const parts = putBelow(order, before, entry, key, isAtEnd);
+  if (parts.length === 1) {
+    const child = itemAt(parts, 0);
+    const changed = withChild(node, at, child);
+    return [child.bytes < before.bytes && isSmall(child) ? mergedAt(order, changed, at) : changed];
+  }
   // oxlint-disable-next-line spread/arguments -- one node takes the place of another, or a few do
-  const children = node.children.toSpliced(at, 1, ...parts);
-  if (children.length <= CHILDREN_MAX) return [innerOf(children)];
+  const split = innerOf(node.children.toSpliced(at, 1, ...parts));
+  // Descending keys behind a full leaf all arrive at its end, and each would keep a leaf of its own.
+  const next = node.children[at + 1];
+  const after = next !== undefined && isSmall(next) ? mergedBefore(order, split, at + parts.length) : split;
+  const { children } = after;
+  if (children.length <= CHILDREN_MAX) return [after];
   // A tree that grows at its end should have full nodes.
-  const cut = at === node.children.length - 1 ? node.children.length : children.length >> 1;
+  const cut = isAtEnd ? node.children.length : children.length >> 1;
   return [innerOf(children.slice(0, cut)), innerOf(children.slice(cut))];
 }
 
@@ -92,7 +108,8 @@ function removeBelow<T, K>(order: Order<T, K>, node: Tree<T, K>, key: K): Tree<T
   const before = itemAt(node.children, at);
   const child = removeBelow(order, before, key);
   if (child === before) return node;
-  if (child === null) return node.children.length === 1 ? null : innerOf(node.children.toSpliced(at, 1));
+  if (child === null)
+    return node.children.length === 1 ? null : mergedBefore(order, innerOf(node.children.toSpliced(at, 1)), at);
   return isSmall(child) ? mergedAt(order, withChild(node, at, child), at) : withChild(node, at, child);
 }
 
@@ -114,14 +131,17 @@ function removeInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, key: K): Leaf<
   return leafAfter(leaf, { firsts: after, parts: parts.with(at, changed), count, bytes });
 }
 
-/** The node with its small child `at` merged into a neighbour, if one has room. */
+/** The node with its small child `at` merged with its neighbours, as far as they have room. */
 function mergedAt<T, K>(order: Order<T, K>, node: Inner<T, K>, at: number): Inner<T, K> {
-  for (const left of [at - 1, at]) {
-    const [a, b] = [node.children[left], node.children[left + 1]];
-    const both = a === undefined || b === undefined ? null : merged(order, a, b);
-    if (both !== null) return innerOf(node.children.toSpliced(left, 2, both));
-  }
-  return node;
+  return mergedBefore(order, mergedBefore(order, node, at + 1), at);
+}
+
+/** The node with its child `at` and the one before as one, if either is small and there is room. */
+function mergedBefore<T, K>(order: Order<T, K>, node: Inner<T, K>, at: number): Inner<T, K> {
+  const [left, right] = [node.children[at - 1], node.children[at]];
+  if (left === undefined || right === undefined) return node;
+  const both = isSmall(left) || isSmall(right) ? merged(order, left, right) : null;
+  return both === null ? node : innerOf(node.children.toSpliced(at - 1, 2, both));
 }
 
 /** The tree without the entries before `key`; the tree itself if there are none. O(log n). */
