@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Seen } from "./client.ts";
-import { checkHistories, checkWatchers, residueOf } from "./judges.ts";
+import { checkHistories, checkLaterReads, checkWatchers, residueOf } from "./judges.ts";
 import type { History, Told, Written } from "./judges.ts";
 import type { Action, Operation } from "./linearizability.ts";
 
@@ -52,7 +52,7 @@ describe("the rest of a key's history", () => {
   ];
   const laterRead = (value: string | null, revision: number | null): string => {
     const later = [...residueOf(operations), operation(10, 11, get(value, revision))];
-    const { violations } = checkHistories("linearizability", history(...later), []);
+    const { violations } = checkLaterReads("linearizability", history(...later));
     return violations.length === 0 ? "right" : "wrong";
   };
 
@@ -83,4 +83,45 @@ test("a history that has no order is reported with its end", () => {
   expect(unknown).toEqual([]);
   expect(violations).toMatchObject([{ of: "atomicity" }]);
   expect(violations[0]?.text).toContain(`client 0, 2.0 to 3.0: {"type":"get","value":null,"revision":null}`);
+});
+
+describe("many writes without an answer", () => {
+  const times = Array.from({ length: 30 }, (_, at) => 10 * (at + 1));
+  // Each time one put happens and one does not. No deletion happens.
+  const operations = times.flatMap((at) => [
+    operation(at, Infinity, put(`seen ${at}`, null)),
+    operation(at, Infinity, put(`lost ${at}`, null)),
+    operation(at, Infinity, { type: "delete", revision: null, existed: null }),
+    operation(at + 1, at + 2, put(`${at}`, at + 1)),
+  ]);
+  const seen = times.flatMap((at) => [event(`seen ${at}`, at), event(`${at}`, at + 1)]);
+
+  test.each([
+    ["allow a read of the last value", get("300", 301), []],
+    ["do not hide a stale read", get("290", 291), [{ of: "linearizability" }]],
+  ])("%s", (_, read, violations) => {
+    const all = history(...operations, operation(400, 401, read));
+    expect(checkHistories("linearizability", all, seen, 10_000)).toMatchObject({ unknown: [], violations });
+  });
+
+  test.each([
+    ["may happen after their round", get("swapped", 400), []],
+    ["do not hide an old value after their round", get("290", 291), [{ of: "linearizability" }]],
+  ])("%s", (_, read, violations) => {
+    const swap: Action = { type: "cas", expected: "lost 10", value: "swapped", succeeded: null, revision: null };
+    const residue = residueOf([...operations, operation(5, Infinity, swap), operation(400, 401, get("300", 301))]);
+    const later = history(...residue, operation(500, 501, read));
+    expect(checkLaterReads("linearizability", later)).toMatchObject({ unknown: [], violations });
+  });
+});
+
+test("watchers must see a write without an answer if a client has read it", () => {
+  const read = history(operation(0, Infinity, put("a", null)), operation(1, 2, get("a", 2)));
+  expect(checkHistories("linearizability", read, [event("a", 2)]).violations).toEqual([]);
+  expect(checkHistories("linearizability", read, []).violations).toMatchObject([{ of: "watch" }]);
+});
+
+test("a write without an answer can't have a revision that was over before it began", () => {
+  const late = history(operation(0, 1, put("a", 5)), operation(2, Infinity, put("b", null)));
+  expect(checkHistories("linearizability", late, [event("b", 4), event("a", 5)]).violations).toHaveLength(1);
 });

@@ -2,7 +2,7 @@
 
 import type { Seen } from "./client.ts";
 import { checkRegister } from "./linearizability.ts";
-import type { Operation } from "./linearizability.ts";
+import type { Operation, Verdict } from "./linearizability.ts";
 
 /** The checks. Each finds another kind of error. */
 export type Judge =
@@ -40,40 +40,78 @@ export type Told = { readonly name: string; readonly seen: readonly Seen[]; read
 const STEPS_MAX = 2_000_000;
 
 /** `unknown` are the registers whose histories take too long to check. */
+type Checked = { readonly unknown: readonly string[]; readonly violations: readonly Violation[] };
+
+/**
+ * Checks a round. Its events show which writes without an answer have happened. Without them, ten such writes can make it take too
+ * long to show that there is no order.
+ */
 export function checkHistories(
   judge: Judge,
   history: History,
   seen: readonly Seen[],
-): { readonly unknown: readonly string[]; readonly violations: readonly Violation[] } {
+  stepsMax: number = STEPS_MAX,
+): Checked {
+  return checkEach(history, (operations) => {
+    const verdict = checkRegister(withWhatWasTold(operations, seen), stepsMax);
+    const areEventsWrong = verdict.type === "violated" && checkRegister(operations, stepsMax).type === "ok";
+    return { verdict, of: areEventsWrong ? "watch" : judge };
+  });
+}
+
+/** Checks histories that consist of a `residueOf` and later reads. */
+export function checkLaterReads(judge: Judge, history: History): Checked {
+  return checkEach(history, (operations) => ({
+    verdict: checkRegister(withWhatWasRead(operations), STEPS_MAX),
+    of: judge,
+  }));
+}
+
+function checkEach(
+  history: History,
+  check: (operations: readonly Operation[]) => { readonly verdict: Verdict; readonly of: Judge },
+): Checked {
   const unknown: string[] = [];
   const violations: Violation[] = [];
   for (const [key, operations] of history) {
-    // An order that leaves out some unanswered operations is valid, since they may never have happened. So the search first
-    // includes only those that a watcher saw. If that finds no order, it includes all.
-    const told = checkRegister(withWhatWasTold(operations, seen), STEPS_MAX);
-    const verdict = told.type === "ok" ? told : checkRegister(operations, STEPS_MAX);
+    const { verdict, of } = check(operations);
     if (verdict.type === "unknown") unknown.push(key);
     if (verdict.type !== "violated") continue;
     const lines = [...verdict.longest.slice(-5), ...verdict.stuckAt].map((operation) => `    ${textOf(operation)}`);
     violations.push({
-      of: judge,
-      text: `${key}: no order explains what its clients saw. The end of the longest, and what does not fit:\n${lines.join("\n")}`,
+      of,
+      text: `${key}: no order explains what its clients and watchers saw. The end of the longest, and what does not fit:\n${lines.join("\n")}`,
     });
   }
   return { unknown, violations };
 }
 
-/** The operations, with unanswered ones only if a watcher saw them, and then with their revisions. */
+/** The operations, with unanswered puts only if a watcher saw them. These end with the first answer that has reached their revision. */
 function withWhatWasTold(operations: readonly Operation[], seen: readonly Seen[]): readonly Operation[] {
   const revisions = new Map(seen.map(({ value, revision }) => [value, revision]));
   return operations.flatMap((operation): readonly Operation[] => {
-    const { action, end } = operation;
-    if (end !== Infinity || action.type === "get" || action.type === "delete") return [operation];
+    const { action, call } = operation;
+    if (operation.end !== Infinity || action.type === "get" || action.type === "delete") return [operation];
     const revision = revisions.get(action.value);
     if (revision === undefined) return [];
-    if (action.type === "put") return [{ ...operation, action: { ...action, revision } }];
-    return [{ ...operation, action: { ...action, succeeded: true, revision } }];
+    const later = operations.filter((other) => (other.action.revision ?? 0) >= revision);
+    const reached = later.reduce((first, other) => Math.min(first, other.end), Infinity);
+    const end = Math.max(call, reached);
+    if (action.type === "put") return [{ ...operation, end, action: { ...action, revision } }];
+    return [{ ...operation, end, action: { ...action, succeeded: true, revision } }];
   });
+}
+
+/** The operations, with unanswered puts only if their values were read, or lead to such a value by comparisons. */
+function withWhatWasRead(operations: readonly Operation[]): readonly Operation[] {
+  const needed = new Set(operations.flatMap(({ action }) => (action.type === "get" ? [action.value] : [])));
+  for (const value of needed) {
+    for (const { action } of operations)
+      if (action.type === "cas" && action.value === value) needed.add(action.expected);
+  }
+  return operations.filter(
+    ({ action, end }) => end !== Infinity || action.type === "delete" || needed.has(action.value),
+  );
 }
 
 function textOf({ client, call, end, action }: Operation): string {

@@ -158,10 +158,16 @@ class Timeline implements Remaining {
     return this.#answered === 0;
   }
 
-  /** All calls before the first answer. */
+  /** All calls before the first answer. Deletions without an answer are all alike, so one of them is enough. */
   first(): readonly number[] {
     const ids: number[] = [];
-    for (let node = this.#head.after; node?.isCall === true; node = node.after) ids.push(node.id);
+    let hasOpenDeletion = false;
+    for (let node = this.#head.after; node?.isCall === true; node = node.after) {
+      const { action, end } = this.#operations[node.id] as Operation;
+      const isOpenDeletion = action.type === "delete" && end === Infinity;
+      if (!isOpenDeletion || !hasOpenDeletion) ids.push(node.id);
+      hasOpenDeletion ||= isOpenDeletion;
+    }
     return ids;
   }
 

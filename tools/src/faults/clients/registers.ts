@@ -5,7 +5,7 @@
  */
 
 import { sized } from "../values.ts";
-import { checkHistories, residueOf } from "../judges.ts";
+import { checkHistories, checkLaterReads, residueOf } from "../judges.ts";
 import type { Judge, Written } from "../judges.ts";
 import type { Action, Operation } from "../linearizability.ts";
 import { eventually } from "../stage.ts";
@@ -102,7 +102,7 @@ export class Registers implements Workload {
   async finish(): Promise<Verdict> {
     this.#begin(this.#kept);
     await this.#readAll();
-    return checkHistories(this.#options.judge, this.#history, []);
+    return checkLaterReads(this.#options.judge, this.#history);
   }
 
   #begin(begun: ReadonlyMap<Register, readonly Operation[]>): void {
