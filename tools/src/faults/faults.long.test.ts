@@ -11,6 +11,7 @@ const FAULTS: readonly FaultName[] = ["transfer", "power", "churn", "full", "clo
 test("members without a bug pass all checks", async () => {
   const report = await runShortly(FAULTS.filter((name) => possible.includes(name)));
   expect(report.violations.map(({ of, text }) => `${of}: ${text}`).join("\n"), `seed ${seed}`).toBe("");
+  expect(report.unknown, `seed ${seed}`).toEqual([]);
   expect(report.missed).toEqual([]);
   // Otherwise the run would prove little.
   for (const { name, answered } of report.clients) expect(answered, name).toBeGreaterThan(0);

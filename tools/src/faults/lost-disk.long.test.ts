@@ -8,7 +8,8 @@ const replaced = (whom: number): Fault => ({ type: "churn", whom, order: "oldFir
 const lost: Fault = { type: "churn", whom: 0, order: "lost", returns: true, ms: 0 };
 
 test("a member that outlasted those with which it began is refused without its disk", async ({ expect }) => {
-  const { violations, faults } = await runProtocol("raft", [replaced(1), replaced(2), lost], ["registers"]);
+  const { violations, unknown, faults } = await runProtocol("raft", [replaced(1), replaced(2), lost], ["registers"]);
   expect(violations.map(({ of, text }) => `${of}: ${text}`).join("\n"), `seed ${seed}`).toBe("");
+  expect(unknown, `seed ${seed}`).toEqual([]);
   expect(faults).toContain(lost);
 });

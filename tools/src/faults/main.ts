@@ -4,7 +4,7 @@ import { faultsFor, seekBugs } from "./bugs.ts";
 import { MACHINE, readWords, USAGE } from "./options.ts";
 import type { Words } from "./options.ts";
 import { PLANT_NAMES, PLANTS } from "./plants.ts";
-import { printReport } from "./report.ts";
+import { hasPassed, printReport } from "./report.ts";
 import { run } from "./run.ts";
 
 const EXIT = { ok: 0, violated: 1, usage: 64, internal: 70 } as const;
@@ -38,7 +38,7 @@ async function runOnce({ options, warnings }: Run): Promise<number> {
   for (const warning of warnings) note(warning);
   const report = await run({ ...options, note });
   printReport(report, print);
-  return report.violations.length === 0 ? EXIT.ok : EXIT.violated;
+  return hasPassed(report) ? EXIT.ok : EXIT.violated;
 }
 
 async function runWithEachBug({ options }: Run): Promise<number> {

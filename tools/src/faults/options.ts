@@ -51,7 +51,7 @@ ${CLIENT_NAMES.map((name) => `                         ${name.padEnd(20)}${CLIEN
 ${PLANT_NAMES.map((name) => `                         ${name.padEnd(20)}${PLANTS[name].about} (found by: ${PLANTS[name].judge})`).join("\n")}
   --help               this
 
-Exit codes: 0 nothing is wrong, 1 something is, or a bug was not found, 64 wrong usage, 70 the run itself failed.`;
+Exit codes: 0 nothing is wrong, 1 something is or may be, or a bug was not found, 64 wrong usage, 70 the run itself failed.`;
 
 const LIMITS = {
   size: { low: 3, high: 9, otherwise: 3 },

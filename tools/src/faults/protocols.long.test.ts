@@ -36,6 +36,7 @@ describe.concurrent.each(protocolNames.slice(1))("members with %s", (protocol) =
       ["registers", "sessions", "leases"],
     );
     expect(report.violations.map(({ of, text }) => `${of}: ${text}`).join("\n"), `seed ${seed}`).toBe("");
+    expect(report.unknown, `seed ${seed}`).toEqual([]);
     expect(report.missed).toEqual([]);
     for (const { name, answered } of report.clients) expect(answered, name).toBeGreaterThan(0);
     if (!replacesLeader) expect(report.replaced).toBeGreaterThan(0);

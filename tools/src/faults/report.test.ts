@@ -25,3 +25,8 @@ test("a report names the kinds of faults that did not happen", () => {
   expect(printed({ ...complete, missed: ["kill", "pause"] })).toContain("There was no time for kill, pause:");
   expect(printed(complete)).not.toContain("no time");
 });
+
+test("a run with a history that was too hard to check has not passed", () => {
+  expect(printed(complete)).toContain("Nothing is wrong");
+  expect(printed({ ...complete, unknown: ["load/1/registers/0"] })).not.toContain("Nothing is wrong");
+});

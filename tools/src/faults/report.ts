@@ -24,6 +24,11 @@ export type Report = {
   readonly violations: readonly Violation[];
 };
 
+/** A history that is too hard to check is probably wrong, since an order that exists is found quickly. */
+export function hasPassed({ violations, unknown }: Report): boolean {
+  return violations.length === 0 && unknown.length === 0;
+}
+
 /** Prints what a run has found and done, the most important last. */
 export function printReport(report: Report, print: (line: string) => void): void {
   print(`Faults: ${report.faults.length}`);
@@ -39,7 +44,7 @@ export function printReport(report: Report, print: (line: string) => void): void
   print(`Recordings of the members: ${report.recording}`);
   if (report.unknown.length > 0) print(`Too hard to check, so perhaps wrong: ${report.unknown.join(", ")}`);
   if (report.violations.length === 0) {
-    print(`Nothing is wrong. Seed ${report.seed}`);
+    print(`${hasPassed(report) ? "Nothing is wrong" : "Not everything was checked"}. Seed ${report.seed}`);
     return;
   }
   print(`${report.violations.length} violations. The same faults again: --seed ${report.seed}`);

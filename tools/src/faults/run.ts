@@ -23,6 +23,7 @@ import type { Plant } from "./plants.ts";
 import { Operator } from "./operator.ts";
 import { overloadText } from "./overload.ts";
 import { Random } from "./random.ts";
+import { hasPassed } from "./report.ts";
 import type { Report } from "./report.ts";
 import { repeat, schedule } from "./schedule.ts";
 import type { Fault, FaultName, Planned } from "./schedule.ts";
@@ -73,7 +74,7 @@ export async function run(options: RunOptions): Promise<Report> {
   let isKept = false;
   try {
     const report = await runIn(directory, options);
-    isKept = report.violations.length > 0 && options.plants.length === 0;
+    isKept = !hasPassed(report) && options.plants.length === 0;
     return report;
   } finally {
     if (isKept) options.note(`the members' files stay in ${directory}`);
