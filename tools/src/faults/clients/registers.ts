@@ -94,15 +94,18 @@ export class Registers implements Workload {
     for (const register of areKept ? this.#registers : []) {
       this.#kept.set(register, residueOf(this.#history.get(register.name) ?? []));
     }
-    const verdict = checkHistories(judge, this.#history, events);
-    return { ...verdict, violations: [...verdict.violations, ...violationsOf(judge, this.#divided)] };
+    return this.#withDivided(checkHistories(judge, this.#history, events));
   }
 
   /** Checks that the last values of all rounds are still there. */
   async finish(): Promise<Verdict> {
     this.#begin(this.#kept);
     await this.#readAll();
-    return checkLaterReads(this.#options.judge, this.#history);
+    return this.#withDivided(checkLaterReads(this.#options.judge, this.#history));
+  }
+
+  #withDivided({ violations, unknown }: Verdict): Verdict {
+    return { violations: [...violations, ...violationsOf(this.#options.judge, this.#divided)], unknown };
   }
 
   #begin(begun: ReadonlyMap<Register, readonly Operation[]>): void {
