@@ -33,6 +33,7 @@ describe("watchers", () => {
     ["lack a change", [told("m1", event("a", 2), event("b", 3))], "watch", "was told nothing"],
     ["receive another value", [told("m1", event("b", 2), event(null, 4))], "watch", "was told b"],
     ["receive a value that was never written", [told("m1", ...all, event("z", 5))], "watch", "z was never written"],
+    ["receive an event twice", [told("m1", ...all, event(null, 4))], "watch", "twice"],
     ["complain", [{ ...told("m1", ...all), complaints: ["it went back"] }], "watch", "it went back"],
     ["differ in number", [told("m1", ...all), told("m2", event("a", 2))], "agreement", "event 1 is"],
     ["differ in order", [told("m1", ...all), told("m2", ...all.toReversed())], "agreement", "event 0 is"],

@@ -132,7 +132,18 @@ export function checkWatchers(watchers: readonly Told[], written: Written): read
     const text = `the watchers of ${first.name} and ${other.name} differ: ${difference}`;
     violations.push({ of: "agreement", text });
   }
-  return [...violations, ...missing(first, written), ...unwritten(first, written)];
+  return [...violations, ...missing(first, written), ...unwritten(first, written), ...repeated(first)];
+}
+
+/** No client changes a key twice in one revision. If all members repeat an event, their watchers still agree. */
+function repeated({ name, seen }: Told): readonly Violation[] {
+  const changes = new Set<string>();
+  for (const { key, revision } of seen) {
+    const change = `${key} at revision ${revision}`;
+    if (changes.has(change)) return [{ of: "watch", text: `the watcher of ${name} was told twice of ${change}` }];
+    changes.add(change);
+  }
+  return [];
 }
 
 /** Acknowledged changes that the watcher did not see, or saw differently. */
