@@ -60,3 +60,10 @@ test("a generator's initial state still has to be plain", async () => {
   );
   expect((await run(subject)).failure?.error.message).toMatch(/symbol/i);
 });
+
+test("a cycle in a generator's initial state is named", async () => {
+  const record: { self?: object } = {};
+  record.self = record;
+  const subject = model({ record: value({}) }, { initial: () => [{ record }].values(), actions: () => ({}) });
+  expect((await run(subject)).failure?.error.message).toContain(".self is a cycle");
+});
