@@ -67,3 +67,11 @@ test("a cycle in a generator's initial state is named", async () => {
   const subject = model({ record: value({}) }, { initial: () => [{ record }].values(), actions: () => ({}) });
   expect((await run(subject)).failure?.error.message).toContain(".self is a cycle");
 });
+
+test("an item from a generator may contain a whole function of the state", async () => {
+  const subject = model(
+    { votes: functionOf(["a"], 0), seen: setOf<object>() },
+    { actions: (action) => ({ note: action(({ votes }) => ({ seen: { add: [{ votes }].values() as never } })) }) },
+  );
+  expect(await run(subject)).toMatchObject({ verdict: "holds", distinct: 2 });
+});

@@ -64,7 +64,7 @@ export class Updates {
       }
       case "set": {
         const { add = [], remove = [] } = checkedSetChange(change, name);
-        return { add: asYielded(add), remove: asYielded(remove) };
+        return { add: listOf(add), remove: listOf(remove) };
       }
     }
   }
@@ -120,6 +120,11 @@ export class Updates {
   #element(variable: string, item: Plain): number {
     return this.#layout.elements.intern({ variable, item });
   }
+}
+
+/** `withoutViews` has not looked into a generator or a `Set` yet. */
+function listOf(items: Iterable<Plain>): unknown {
+  return Array.isArray(items) ? asYielded(items) : withoutViews(asYielded(items));
 }
 
 /** One of an action's several updates. Unlike the whole result, it may not be undefined. */
