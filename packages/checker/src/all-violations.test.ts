@@ -42,12 +42,15 @@ test("every violated property is found with its own shortest trace, and all othe
 test("a deadlock is one of the violations, but only if the spec forbids it", async () => {
   const always = { low: ({ x }: { readonly x: number }) => x < 2, bounded: () => true };
   expect(await verdicts({ always, deadlock: "forbidden" })).toEqual({ low: 3, deadlock: 10, bounded: "holds" });
-  // A spec that says how its runs end does not forbid the end, whether it is right about it or not.
+  // An end is not a deadlock if it is as the spec says. This one is not, and later searches accept every end.
   const quiescent = { endsLow: () => false };
   expect(await verdicts({ always, deadlock: "forbidden", quiescent })).toEqual({
     low: 3,
     endsLow: 10,
     bounded: "holds",
+    deadlock: "unknown",
+  });
+  expect(await verdicts({ always, deadlock: "forbidden", quiescent: { ends: () => true } })).toMatchObject({
     deadlock: "holds",
   });
 });

@@ -44,9 +44,17 @@ export async function findAllViolations(
       failure,
       ...(isDoubt ? { needsMessagesAgain: true } : {}),
       verdict: isViolated ? "violated" : result.verdict,
-      properties: [...violated, ...others],
+      properties: [
+        ...violated,
+        ...(violated.some(({ kind }) => kind === "quiescent") ? others.map(withAnyEnd) : others),
+      ],
     };
   }
+}
+
+/** `quiescent` properties tell a proper end from a deadlock. A search without one of them has not ruled out deadlocks. */
+function withAnyEnd(property: PropertyResult): PropertyResult {
+  return property.kind === "deadlock" ? { ...property, verdict: "unknown" } : property;
 }
 
 /** The spec without these claims. A property of states stays as one that always holds, since others may depend on its kind. */
