@@ -114,6 +114,10 @@ export class NodeRun {
           this.#life.resume(record, place);
           return { type: "nothing" };
         }
+        // Only a start is compared with the disk of the life before.
+        if (this.#ended !== null) {
+          throw new RecordingError(`${path} resumes life ${place.life} of node ${place.node}, which has not started.`);
+        }
         this.notes.lives += 1;
         this.#life = Life.resumed(this.#replayed(), record, place);
         return this.#event("resume", null);
@@ -176,6 +180,12 @@ export class NodeRun {
   }
 
   #start(record: StartRecord, place: Place): Happened {
+    if (this.#life !== null) {
+      const { file, line, life, node } = place;
+      throw new RecordingError(
+        `${file} line ${line} starts life ${life} of node ${node} a second time. Each start needs a new life in a header.`,
+      );
+    }
     const { protocol, config } = this.#replayed();
     const initial = evaluate(place, "the disk of a new node", () => protocol.initial(config));
     const durable = record.durable === null ? initial : valueAt(record.durable.value, "durable", place);

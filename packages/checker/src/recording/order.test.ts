@@ -205,3 +205,28 @@ test("a value that is nested too deeply for a replay is refused", async () => {
   const life = new Life("a").step({ type: "request", request: { type: "write" } }, { type: "request", request });
   await expect(check(life)).rejects.toThrow("input.request: It is nested more than 1000 deep.");
 });
+
+describe("a lost write can't hide behind", () => {
+  const written = (): Life =>
+    new Life("a").step({ type: "request", request: { type: "write" } }).add({ type: "flushed", n: 1 });
+
+  test("a second start in one life", async () => {
+    const [, start = {}] = new Life("a").records;
+    await expect(check(written().add(start))).rejects.toThrow("line 5 starts life 1 of node a a second time");
+  });
+
+  test("a life without a start", async () => {
+    const state = { durable: 0, volatile: null };
+    const next = new Life("a", 2);
+    next.records[1] = {
+      type: "resume",
+      n: 0,
+      state,
+      timers: [],
+      flushed: 0,
+      durables: [{ n: 0, durable: null }],
+      digest: digests.digest(state),
+    };
+    await expect(check(written().stops(), next)).rejects.toThrow("resumes life 2 of node a, which has not started");
+  });
+});
