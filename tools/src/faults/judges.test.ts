@@ -107,6 +107,7 @@ describe("many writes without an answer", () => {
 
   test.each([
     ["may happen after their round", get("swapped", 400), []],
+    ["may delete the key after their round", get(null, null), []],
     ["do not hide an old value after their round", get("290", 291), [{ of: "linearizability" }]],
   ])("%s", (_, read, violations) => {
     const swap: Action = { type: "cas", expected: "lost 10", value: "swapped", succeeded: null, revision: null };
