@@ -141,6 +141,7 @@ function textOf(property: PropertyResult, isRunning: boolean, isConstrained: boo
     case "unreached":
       return `${unreachedText(name, kind)}${isConstrained ? " The search stayed within the constraint." : ""}`;
     case "unknown":
-      return isRunning ? "Not known yet." : "Not known: the search ended before it had seen all states.";
+      if (isRunning) return "Not known yet.";
+      return `Not known: the search ended before it had seen all states${kind === "deadlock" ? ", or a quiescent property is violated" : ""}.`;
   }
 }
