@@ -306,6 +306,8 @@ describe("a node of an earlier epoch", () => {
     const told = after(configOf(b), node, from(c, 2, { type: "startViewChange" }));
     expect(sent(told.effects)).toEqual([[c, message(later, { type: "startEpoch" })]]);
     const { effects } = after(configOf(b), node, from(c, 1, getState(0)));
-    expect(sent(effects)).toEqual([[c, message(later, newState(0, [command(1, "x"), change(1, a, b)], 2))]]);
+    const committed = message(later, newState(0, [command(1, "x"), change(1, a, b)], 2));
+    // It must not look like the end of a log.
+    expect(sent(effects)).toEqual([[c, { ...committed, opNumber: 3 }]]);
   });
 });
