@@ -85,3 +85,33 @@ test("a candidate does not deliver a slot that was chosen at a higher ballot, wh
   const delivering = cluster.outputs.filter(({ output }) => output.type === "deliver").map(({ node }) => node);
   expect(delivering).toEqual([c, d, e, f, g]);
 });
+
+test("a node gets the latest snapshot if late proposals have overtaken the one that it has begun", () => {
+  const nodes = [a, b, c];
+  const members = nodes.map((self) => ({ id: self, config: multiPaxosConfig({ self, nodes }) }));
+  const cluster = new Cluster<MultiPaxos>(multiPaxos, members, "synchronous");
+  cluster.input(a, timeout("election"));
+  cluster.settle();
+  for (const input of [broadcast("x"), request({ type: "reconfigure", nodes, learners: [d] })]) {
+    cluster.input(a, input);
+    exchange(cluster, [a, b]);
+  }
+  const late = cluster.inFlight.slice(0, 2);
+  expect(late.map(({ message }) => message.type)).toEqual(["accept", "learn"]);
+  for (const envelope of cluster.inFlight) cluster.remove(envelope);
+  // c gets the first chunk of a snapshot with x, and then x itself.
+  cluster.input(a, request({ type: "compact", index: 1, chunks: ["s", "t"] }));
+  cluster.input(a, timeout("heartbeat"));
+  exchange(cluster, [a, c], "chosenSnapshot");
+  exchange(cluster, [a, c], "getChosen");
+  for (const envelope of late) cluster.deliver(envelope);
+  cluster.input(a, request({ type: "compact", index: 2, chunks: ["u"] }));
+  cluster.input(c, timeout("silence"));
+  cluster.input(c, timeout("election"));
+  for (let round = 0; round < 30; round++) {
+    if (cluster.nodes[2]?.life?.timers.includes("heartbeat") === true) cluster.input(c, timeout("heartbeat"));
+    cluster.input(a, timeout("heartbeat"));
+    cluster.settle();
+  }
+  expect(cluster.outputs.at(-1)).toMatchObject({ node: c, output: { type: "restore", index: 2 } });
+});

@@ -49,7 +49,8 @@ function sendSnapshot(config: Config, state: MultiPaxosState, to: NodeId, asked:
   const leader = leaderOf(state);
   const progress = leader?.progress.find(({ node }) => node === to);
   const kept = progress?.type === "unknown" ? progress.snapshot : null;
-  const sending = kept?.index === asked.snapshot ? kept : withMembers(state);
+  // The node may have got these slots from the leader of its own epoch since, and then drops the chunks.
+  const sending = kept?.index === asked.snapshot && asked.snapshot > asked.after ? kept : withMembers(state);
   if (sending === null) return unchanged(state);
   const effects = chunksOf(config, state, to, asked, sending);
   if (leader === null || progress?.type !== "unknown") return { state, effects };

@@ -96,3 +96,36 @@ test("a node with operations from a later epoch does not continue them with the 
   );
   expect(delivered.sort()).toEqual([a, b, c, d, e].map((node) => `${node} "x"`));
 });
+
+/** a leads three nodes. */
+function ofThree(): Cluster<ViewstampedReplication> {
+  const nodes = [a, b, c];
+  const members = nodes.map((self) => ({ id: self, config: vrConfig({ self, nodes }) }));
+  const cluster = new Cluster<ViewstampedReplication>(viewstampedReplication, members, "synchronous");
+  cluster.input(a, timeout("silence"));
+  cluster.settle();
+  return cluster;
+}
+
+test("a node gets the latest snapshot if late operations have overtaken the one that it has begun", () => {
+  const cluster = ofThree();
+  for (const input of [broadcast("x"), request({ type: "reconfigure", nodes: [a, b, c] })]) {
+    cluster.input(a, input);
+    exchange(cluster, [a, b]);
+  }
+  const late = cluster.inFlight.slice(0, 2);
+  expect(late.map(({ message }) => message.type)).toEqual(["prepare", "commit"]);
+  for (const envelope of cluster.inFlight) cluster.remove(envelope);
+  // c gets the first chunk of a snapshot with x, and then x itself.
+  cluster.input(a, request({ type: "compact", index: 1, chunks: ["s", "t"] }));
+  cluster.input(a, timeout("heartbeat"));
+  exchange(cluster, [a, c], "newSnapshot");
+  exchange(cluster, [a, c], "getState");
+  for (const envelope of late) cluster.deliver(envelope);
+  cluster.input(a, request({ type: "compact", index: 2, chunks: ["u"] }));
+  for (let round = 0; round < 30; round++) {
+    cluster.input(a, timeout("heartbeat"));
+    cluster.settle();
+  }
+  expect(cluster.outputs.at(-1)).toMatchObject({ node: c, output: { type: "restore", index: 2 } });
+});

@@ -52,7 +52,9 @@ export function sendLog(config: Config, state: VrState, from: NodeId, message: G
   const { log, snapshot } = state.durable;
   const primary = leaderOf(state);
   const kept = primary?.progress.find(({ node }) => node === from)?.snapshot ?? null;
-  const sending = message.after >= log.before ? null : kept?.index === message.snapshot ? kept : snapshot;
+  // A node of an earlier epoch may have got these operations from that epoch's primary since, and then drops the chunks.
+  const goesOn = kept?.index === message.snapshot && message.snapshot > message.after;
+  const sending = message.after >= log.before ? null : goesOn ? kept : snapshot;
   const effects =
     sending === null
       ? [newState(config, state, from, message, through)]
