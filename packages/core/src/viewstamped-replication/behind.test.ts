@@ -129,3 +129,21 @@ test("a node gets the latest snapshot if late operations have overtaken the one 
   }
   expect(cluster.outputs.at(-1)).toMatchObject({ node: c, output: { type: "restore", index: 2 } });
 });
+
+test("a primary repairs a reported loss, also to a node that it has once asked for the end of an epoch", () => {
+  const cluster = ofThree();
+  cluster.input(a, request({ type: "reconfigure", nodes: [a, b, c] }));
+  exchange(cluster, [a, c], "prepareOk");
+  exchange(cluster, [a, b]);
+  // c hears of the next epoch from b, and enters it by the commit of a, before b has answered.
+  cluster.input(b, timeout("silence"));
+  exchange(cluster, [b, c], "getState");
+  cluster.settle();
+  cluster.input(b, request({ type: "transferLeadership", to: c }));
+  cluster.settle();
+  cluster.input(c, broadcast("x"));
+  for (const envelope of cluster.inFlight) cluster.remove(envelope);
+  cluster.input(c, request({ type: "reportLoss", node: b }));
+  cluster.settle();
+  expect(cluster.outputs.filter(({ output }) => output.type === "deliver").map(({ node }) => node)).toEqual([c, b]);
+});

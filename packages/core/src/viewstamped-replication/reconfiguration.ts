@@ -50,7 +50,9 @@ export function enterEpoch(config: Config, state: VrState): VrStep {
   const disks = nodes.map((node) => {
     return durable.disks[config.nodes.indexOf(node)] ?? (node === config.self ? config.disk : 0);
   });
-  const entered = { ...state, durable: { ...durable, view, lastNormal: view, disks } };
+  // A question for the end of the last epoch may still be open, and no answer of this epoch would close it.
+  const volatile = { ...state.volatile, behind: null };
+  const entered = { durable: { ...durable, view, lastNormal: view, disks }, volatile };
   const next = withCommitNumber(withTransfer(entered, null));
   const own = inEpoch(config, next.durable);
   if (!nodes.includes(config.self)) {
