@@ -9,7 +9,7 @@ import { andThen, send, unchanged, withTransfer } from "./effects.ts";
 import { epochOf, groupOf, inEpoch } from "./epochs.ts";
 import { sendLog } from "./get-state.ts";
 import type { Message, NewSnapshot, NewState } from "./messages.ts";
-import { install } from "./new-state.ts";
+import { incomingOf, install, isOfOtherDisk } from "./new-state.ts";
 import type { NodeId } from "../protocol.ts";
 import { isSame } from "../plain/same.ts";
 import { enterEpoch } from "./reconfiguration.ts";
@@ -138,6 +138,7 @@ function onCommittedChunk(config: Config, state: VrState, behind: Behind, messag
       (next) => goOn(config, next, behind.from, view),
     );
   }
+  if (isOfOtherDisk(behind.incoming, message)) return ask(config, state, { ...behind, incoming: null });
   const earlier = behind.incoming?.index === index ? behind.incoming : NO_CHUNKS;
   if (chunk !== chunkCount(earlier)) return unchanged(state);
   const received = withChunks(earlier, [data]);
@@ -150,7 +151,7 @@ function onCommittedChunk(config: Config, state: VrState, behind: Behind, messag
       (next) => goOn(config, next, behind.from, view),
     );
   }
-  const kept: Behind = { from: behind.from, waited: 0, incoming: { index, ...received } };
+  const kept: Behind = { from: behind.from, waited: 0, incoming: incomingOf(message, received) };
   return isLast ? ask(config, state, kept) : unchanged(withBehind(state, kept));
 }
 

@@ -88,11 +88,13 @@ function chunksOf(
   message: GetState,
   { index, view: indexView, group, chunks }: Snapshot,
 ): readonly Send<ViewstampedReplication>[] {
-  const first = message.snapshot === index ? message.chunks : 0;
+  // The snapshot of a lost disk may have had more chunks.
+  const first = message.snapshot === index && message.chunks < chunks.length ? message.chunks : 0;
+  const disk = config.disk === 0 ? {} : { disk: config.disk };
   const next = chunks.slice(first, chunksEnd(config, chunks, first));
   return next.map((data, at) => {
     const isLast = at === next.length - 1;
     const place = { index, indexView, group, chunk: first + at, count: chunks.length };
-    return send(config, state, to, { type: "newSnapshot", ...place, data, isLast });
+    return send(config, state, to, { type: "newSnapshot", ...place, data, isLast, ...disk });
   });
 }

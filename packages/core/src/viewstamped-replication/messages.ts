@@ -75,6 +75,8 @@ export type NewSnapshot = Header & {
   readonly count: number;
   readonly data: Plain;
   readonly isLast: boolean;
+  /** The number of the sender's disk. Missing for 0. */
+  readonly disk?: number;
 };
 
 /** The sender has lost its disk. The number of its new one is the nonce. */

@@ -2,6 +2,7 @@
 
 import { readablesUpTo } from "../leader-log/index.ts";
 import { allChunks, chunkCount, emptyLog, NO_CHUNKS, withChunks } from "../log/index.ts";
+import type { ReceivedChunks } from "../log/index.ts";
 import type { NodeId } from "../protocol.ts";
 import { acknowledge, withoutWaiting } from "./backup.ts";
 import { andThen, isNormal, unchanged, withTransfer } from "./effects.ts";
@@ -72,6 +73,7 @@ export function onNewSnapshot(config: Config, state: VrState, from: NodeId, mess
   const more = (next: VrState): VrStep => getState(config, next, from);
   // The own log may have later operations that were acknowledged, so it is kept.
   if (holds(state.durable, index, indexView)) return andThen(commitDurably(withTransfer(state, after), index), more);
+  if (isOfOtherDisk(transfer.incoming, message)) return more(withTransfer(state, { ...transfer, incoming: null }));
   const earlier = transfer.incoming?.index === index ? transfer.incoming : NO_CHUNKS;
   if (chunk !== chunkCount(earlier)) return unchanged(state);
   const received = withChunks(earlier, [data]);
@@ -79,8 +81,17 @@ export function onNewSnapshot(config: Config, state: VrState, from: NodeId, mess
     const snapshot = { index, view: indexView, group: groupOf(state.durable), chunks: allChunks(received) };
     return andThen(install(withTransfer(state, after), snapshot), more);
   }
-  const kept = withTransfer(state, { from, agreed: transfer.agreed, incoming: { index, ...received } });
+  const kept = withTransfer(state, { from, agreed: transfer.agreed, incoming: incomingOf(message, received) });
   return isLast ? more(kept) : withoutWaiting(kept);
+}
+
+/** After a lost disk, the sender may have another node's snapshot with the same index. The chunks of both can't be combined. */
+export function isOfOtherDisk(incoming: Transfer["incoming"], { index, disk }: NewSnapshot): boolean {
+  return incoming?.index === index && incoming.disk !== disk;
+}
+
+export function incomingOf({ index, disk }: NewSnapshot, received: ReceivedChunks): Transfer["incoming"] {
+  return disk === undefined ? { index, ...received } : { index, disk, ...received };
 }
 
 /** The snapshot replaces the whole log. */

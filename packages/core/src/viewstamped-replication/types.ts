@@ -149,8 +149,8 @@ export type Transfer = {
   readonly from: NodeId;
   /** Both logs are equal up to here. */
   readonly agreed: OpNumber;
-  /** The received part of a snapshot. */
-  readonly incoming: (ReceivedChunks & { readonly index: OpNumber }) | null;
+  /** The received part of a snapshot. `disk` is that of its messages. */
+  readonly incoming: (ReceivedChunks & { readonly index: OpNumber; readonly disk?: number }) | null;
   /** In a recovery: the heartbeats since this node has asked, or got a part. Missing for 0. */
   readonly waited?: number;
 };
