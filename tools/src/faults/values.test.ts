@@ -17,7 +17,7 @@ test("a large value that lacks a part, or has another, is damaged", () => {
     stored.subarray(400_000),
     stored.subarray(300_000, 400_000),
   ]);
-  for (const damaged of [stored.subarray(0, 999_999), changed, moved]) {
+  for (const damaged of [stored.subarray(0, 999_999), stored.subarray(0, LARGE.length), changed, moved]) {
     expect(decodeValue(damaged)).toMatch(/^a damaged value of /);
   }
 });

@@ -31,8 +31,7 @@ export function encodeValue(text: string): Buffer {
 /** The text of a stored value, or a description that equals no text if the value is damaged. */
 export function decodeValue(stored: Buffer): string {
   const end = stored.subarray(0, TEXT_MAX).indexOf(LINE_END);
-  if (end === -1) return stored.toString();
-  const text = stored.toString("utf8", 0, end);
+  const text = stored.toString("utf8", 0, end === -1 ? stored.length : end);
   return encodeValue(text).equals(stored)
     ? text
     : `a damaged value of ${stored.length} bytes, which begins with ${text}`;
