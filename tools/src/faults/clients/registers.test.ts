@@ -16,3 +16,24 @@ test("a part of a transaction is found by the last reads of a run too", async ()
   expect(registers.judge().violations).toEqual([]);
   expect((await registers.finish()).violations).toMatchObject([{ of: "atomicity" }]);
 });
+
+test.each([
+  ["has succeeded", true, ["load/0 1"]],
+  ["has no answer", null, ["load/0 1"]],
+  ["has failed", false, []],
+])("the values that watchers may see after a comparison that %s", async (_, succeeded, values) => {
+  const stop = new AbortController();
+  const transact: EtcdClient["transact"] = () => {
+    stop.abort();
+    if (succeeded === null) return Promise.reject(new Error("no answer"));
+    return Promise.resolve({ succeeded, revision: 2, found: [] });
+  };
+  const connected = vi.spyOn(Connections.prototype, "any").mockReturnValue({ transact } as EtcdClient);
+  onTestFinished(() => connected.mockRestore());
+  const registers = new Registers(
+    { random: { integer: () => 1, pick: ([first]: readonly unknown[]) => first } } as unknown as Site,
+    { judge: "atomicity", shapes: [{ width: 2, sizes: null }], clients: 1, restMs: 0, comparing: 100, areKept: true },
+  );
+  await registers.work("load/", stop.signal);
+  expect(registers.written().values).toEqual(values);
+});

@@ -83,7 +83,7 @@ export class Registers implements Workload {
         return change === null ? [] : register.keys.map((key) => ({ key, ...change }));
       }),
       values: operations.flatMap(({ action }) =>
-        action.type === "put" || action.type === "cas" ? [action.value] : [],
+        action.type === "put" || (action.type === "cas" && action.succeeded !== false) ? [action.value] : [],
       ),
     };
   }
