@@ -8,9 +8,10 @@ const PROGRESS: WatchResponse = { ended: null, events: [], progress: 9 };
 const COMPACTED: WatchResponse = { ended: { reason: "", compacted: 5 }, events: [], progress: 0 };
 
 test.each([
-  ["is wrong while the watcher lacks an event", [PROGRESS], true],
-  ["says nothing of a watcher that a compaction has ended", [COMPACTED, PROGRESS], false],
-])("a report of progress %s", async (_, responses, isWrong) => {
+  ["a report of progress is wrong while the watcher lacks an event", [PROGRESS], true],
+  ["a report of progress says nothing of a watcher that a compaction has ended", [COMPACTED, PROGRESS], false],
+  ["an end without a compaction is wrong", [{ ...COMPACTED, ended: { reason: "", compacted: 0 } }], true],
+])("%s", async (_, responses, isWrong) => {
   const stop = new AbortController();
   const nothing = (): void => undefined;
   const watch: EtcdClient["watch"] = (_keys, _from, onResponse) => {

@@ -153,7 +153,7 @@ export class LateWatchers implements Workload {
         if (reported > 0) progress.set(seen.at(-1)?.revision ?? from - 1, reported);
         if (ended === null) return;
         isOver = true;
-        if (ended.compacted > timeline.compacted)
+        if (ended.compacted === 0 || ended.compacted > timeline.compacted)
           this.#complaints.push(`a watch from revision ${from} on ended: ${ended.reason}`);
       },
       () => {
