@@ -265,7 +265,7 @@ export class Channel {
           this.#onFrame(frame);
         },
         onDrain: () => {
-          this.#pings?.onDrain();
+          this.#pings?.onDrain(this.#features);
           this.#flush();
         },
         onEnd: (error) => {

@@ -61,10 +61,10 @@ export class Pings {
 
   /**
    * Called when the socket accepts data again. That only counts while it brings the ping nearer to the socket: the system's buffer, or a
-   * proxy, also takes data that never arrive.
+   * proxy, also takes data that never arrive. But versions that announce no `features` give no other sign of life until they get the ping.
    */
-  onDrain(): void {
-    if (this.#open?.isQueued === true) this.onHeard();
+  onDrain(features: readonly string[]): void {
+    if (this.#open?.isQueued === true || features.length === 0) this.onHeard();
   }
 
   /** Called when the socket gets the ping. */

@@ -13,7 +13,7 @@ import type { ChannelName } from "./handshake.ts";
 import { peerLimits } from "./types.ts";
 
 /** An open channel, and what its other side does. */
-async function opened(name: ChannelName) {
+async function opened(name: ChannelName, features: readonly string[] = ["any"]) {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   const seen = { pings: 0, asks: 0, losses: 0 };
   let other: Socket | null = null;
@@ -26,7 +26,7 @@ async function opened(name: ChannelName) {
         if (type === "ask") seen.asks += 1;
       }
     });
-    socket.write(Buffer.concat([PREFACE, frameOf("accept", { version: WIRE_VERSION })]));
+    socket.write(Buffer.concat([PREFACE, frameOf("accept", { version: WIRE_VERSION, features })]));
   });
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const nothing = (): void => undefined;
@@ -95,14 +95,17 @@ test("takes no long messages on the connection for heartbeats either", async () 
   expect(channel.send(long)).toBe(false);
 });
 
-test("is closed without answers to its pings, although the line goes on taking long questions", async () => {
-  const { seen, channel } = await opened("bulk");
+test.each([
+  ["is closed", ["any"], false],
+  ["stays open to an earlier version", [], true],
+])("%s without answers to its pings, while the line goes on taking long questions", async (_, features, isOpen) => {
+  const { seen, channel } = await opened("bulk", features);
   for (let number = 0; number <= peerLimits.missedPingsMax; number++) {
     channel.ask(number, frameOf("ask", { number, body: new Uint8Array(100_000) }), SOON_MS).catch(() => undefined);
     await until(() => seen.asks > number && channel.status.queuedBytes === 0);
     vi.advanceTimersByTime(peerLimits.pingMs);
   }
-  expect(channel.isOpen).toBe(false);
+  expect(channel.isOpen).toBe(isOpen);
 });
 
 test("stays open without answers while the line takes the frames before its ping", async () => {
