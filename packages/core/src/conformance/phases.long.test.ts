@@ -35,6 +35,10 @@ test.each(protocols)("%s keeps the properties, and delivers once the faults end"
   expect(demand({ runs: 10, seed: 1 })).toBeGreaterThan(10);
 });
 
+test.each([201_320, 201_423, 202_069])("a late answer to a probe of Raft breaks no property, with seed %i", (seed) => {
+  expect(() => demandInPhases(raftCases, { runs: 1, seed })).not.toThrow();
+});
+
 test("a node that drops committed entries is found, with the seed of that run", () => {
   const step: typeof zab.step = (config, state, input) => {
     const { durable, volatile } = state;

@@ -21,6 +21,8 @@ export class RaftProperties {
   readonly #led = new Map<Term, { readonly id: NodeId; readonly durable: RaftDurable }>();
   /** The committed configurations, by the index of their entries. */
   readonly #configurations = new Map<Index, RaftConfiguration>();
+  /** The log with which each node has entered its term. */
+  readonly #entered = new Map<NodeId, Pick<RaftDurable, "term" | "log">>();
 
   constructor(disks: Disks) {
     this.#disks = disks;
@@ -32,6 +34,8 @@ export class RaftProperties {
     configurationsLogged(before, after);
     const isLeader = after.volatile.role.type === "leader";
     if (isLeader) this.#led.set(after.durable.term, { id: config.self, durable: after.durable });
+    const { term } = after.durable;
+    if (term !== before.durable.term) this.#entered.set(config.self, { term, log: before.durable.log });
     this.#matchesHeld(before, after);
     this.#verifiedIsLeaders(after);
     this.#leaderKnown(config.self, after);
@@ -80,9 +84,10 @@ export class RaftProperties {
     for (const progress of leaderOf(after)?.progress ?? []) {
       const earlier = known.find(({ node }) => node === progress.node);
       if (progress.type !== "probe" || earlier?.type !== "probe" || progress.next >= earlier.next) continue;
-      const disk = this.#disks().find(({ id }) => id === progress.node)?.disk;
-      if (disk === undefined || disk.term !== term) continue;
-      const common = commonThrough(log, disk.log, (x, y) => x.term === y.term);
+      // Not its present log, since the answer may be late.
+      const entered = this.#entered.get(progress.node);
+      if (entered?.term !== term) continue;
+      const common = commonThrough(log, entered.log, (x, y) => x.term === y.term);
       const isEnough = common <= log.before || progress.next > common;
       demand(isEnough, "searchedUpwards", `${progress.node} has entries up to ${common}, and is sent ${progress.next}`);
     }
