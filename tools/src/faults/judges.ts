@@ -44,7 +44,7 @@ type Checked = { readonly unknown: readonly string[]; readonly violations: reado
 
 /**
  * Checks a round. Its events show which writes without an answer have happened. Without them, ten such writes can make it take too
- * long to show that there is no order.
+ * long to rule out every order.
  */
 export function checkHistories(
   judge: Judge,

@@ -54,7 +54,7 @@ export class LeaderWatch {
 
   #opened(stream: ServerStream, begin: () => StreamHandler): StreamHandler {
     const handler = begin();
-    // Not earlier: if `begin` throws, there is no handler whose `closed` would remove the stream.
+    // Not earlier: if `begin` throws, nothing would remove the stream.
     this.#streams.add(stream);
     return handler;
   }
