@@ -13,19 +13,21 @@ import type { Standing } from "./record.ts";
 const nothing = () => undefined;
 const log = { debug: nothing, info: nothing, warn: nothing, error: nothing };
 
-/** Members that were restored from one snapshot. Each reaches only its `others`. */
-function restored() {
+/** Members that were restored from one snapshot, or from none if `source` is empty. Each reaches only its `others`. */
+function restored(source = "hash") {
+  const told: unknown[] = [];
   const folder = mkdtempSync(join(tmpdir(), "quorate-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const running = new Map<string, Admission>();
   const start = (self: string, others: readonly string[], standing: Standing = "admitted"): Admission => {
     const dataDir = join(folder, self);
     mkdirSync(dataDir);
-    const record = newRecord(standing, "hash");
+    const record = newRecord(standing, source);
     const members = others.map((id) => member(id));
     const peers = {
       status: () => others.map((peer) => ({ peer }) as PeerStatus),
       ask: (to: unknown, question: Plain) => {
+        told.push(to);
         const answer = running.get(to as string)?.answer(self, question);
         return answer === undefined ? Promise.reject(new Error("down")) : Promise.resolve(answer);
       },
@@ -50,7 +52,7 @@ function restored() {
     running.set(self, admission);
     return admission;
   };
-  return { start, markOf: (id: string) => readRecord(join(folder, id))?.mark };
+  return { start, told, markOf: (id: string) => readRecord(join(folder, id))?.mark };
 }
 
 test("a restored member that misses the first entry gets the history's mark from another, and makes no second one", () => {
@@ -79,4 +81,15 @@ test("a member that is told the mark before it takes part passes it on once it d
   const voters = ["m1", "m3"];
   for (const by of voters) second.onListed(by, { own: "new", voters, deciding: voters });
   expect([second.isAdmitted, markOf("m3")]).toEqual([true, "a process of m1"]);
+});
+
+test.each([
+  ["once in a restored history", "hash", ["m2"]],
+  ["never in another, whose members make no second one", "", []],
+])("the mark is passed on %s", (_, source, expected) => {
+  const { start, told } = restored(source);
+  const first = start("m1", ["m2"]);
+  first.onFounded("a process of m1", true);
+  first.answer("m3", start("m3", []).question());
+  expect(told).toEqual(expected);
 });
