@@ -6,7 +6,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { answered, callAll, CLIENTS, once } from "./calls.ts";
-import { HEAD, lineOf, observed } from "./observed.ts";
+import { HEAD, labelOf, lineOf, observed } from "./observed.ts";
 import type { Observed } from "./observed.ts";
 import { say } from "./progress.ts";
 import { compact, deleteRange, get, grantLease, leases, put, putAll, range, rangeOfAll } from "./requests.ts";
@@ -21,6 +21,17 @@ export type Data = { readonly keys: number; readonly valueBytes: number; readonl
 
 type Job = { readonly name: string; readonly run: (servers: Servers, data: Data) => Promise<void> };
 
+/** Each job runs when its result is asked for. */
+type Results = AsyncGenerator<Observed, void>;
+
+/** Jobs that run one after the other on the same servers. `run` gives a result for each name. */
+type Series = {
+  readonly names: readonly string[];
+  readonly run: (kind: Kind, newDirectory: () => string, data: Data) => Results;
+};
+
+type Chosen = Series & { readonly kind: Kind };
+
 const LEASE_TTL_S = 5;
 /** Primes, so that keys this far apart are all different, and each is on another page than the one before. */
 const STRIDE = { read: 6_007, write: 7_919 };
@@ -29,7 +40,7 @@ const SNAPSHOTS = 10;
 /** Before a whole cluster is killed, it gets transactions that write this share of the keys so many times. */
 const REWRITES = { share: 1 / 20, times: 12, putsAtOnce: 10 };
 /** Shows what each start costs, so it has the same few keys in each run. */
-const SMALL_START = { name: "start with 10,000 keys after a stop", keys: 10_000, valueBytes: 100 };
+const SMALL_START = { keys: 10_000, valueBytes: 100 };
 
 function keyOf(number: number): string {
   return `job/${String(number).padStart(9, "0")}`;
@@ -81,31 +92,58 @@ const JOBS: readonly Job[] = [
   },
 ];
 
-/** Each job with both kinds of servers, in the same order on the same data. */
-export async function runJobs(data: Data, kinds: readonly Kind[], directoryOf: (kind: Kind) => string): Promise<void> {
+const ALONE = [...JOBS.map(({ name }) => name), "start after kill -9"];
+
+const SERIES: readonly Series[] = [
+  { names: ALONE, run: alone },
+  { names: ["start with 10,000 keys after a stop"], run: smallStart },
+  { names: ["one of three sends a snapshot", "another one starts and receives it"], run: caughtUp },
+  { names: ["three write a twentieth 12 times", "all three start after kill -9"], run: allKilled },
+];
+
+/** The jobs whose line in the table has `text` in it, with the earlier ones of their series, which make their data. */
+export function jobsWith(text: string, kinds: readonly Kind[]): readonly Chosen[] {
+  return kinds.flatMap((kind) =>
+    SERIES.flatMap(({ names, run }) => {
+      const count = names.findLastIndex((name) => labelOf(kind, name).includes(text)) + 1;
+      return count === 0 ? [] : [{ kind, names: names.slice(0, count), run }];
+    }),
+  );
+}
+
+export async function runJobs(
+  data: Data,
+  chosen: readonly Chosen[],
+  directoryOf: (kind: Kind) => string,
+): Promise<void> {
   const print = (line: string): void => {
     process.stdout.write(`${line}\n`);
   };
   print(`${data.keys.toLocaleString("en")} keys of ${data.valueBytes} bytes`);
   print(HEAD);
-  for (const kind of kinds) {
-    const servers = await Servers.start(kind, directoryOf(kind), { size: 1, sync: true, ...heapOf(data) });
-    try {
-      for (const { name, run } of JOBS) {
-        say(`${kind}: ${name}`);
-        print(lineOf(kind, name, await observed(servers, 0, 0, () => run(servers, data))));
-      }
-      say(`${kind}: start after kill -9`);
-      print(lineOf(kind, "start after kill -9", await started(servers, "SIGKILL")));
-    } finally {
-      await servers.close();
+  for (const { kind, names, run } of chosen) {
+    const results = run(kind, () => directoryOf(kind), data);
+    for (const name of names) {
+      say(labelOf(kind, name));
+      const result = await results.next();
+      if (result.done !== true) print(lineOf(kind, name, result.value));
     }
-    say(`${kind}: ${SMALL_START.name}`);
-    const small = await medianStart(kind, () => directoryOf(kind), putAllOf(SMALL_START, SMALL_START.keys, 1));
-    print(lineOf(kind, SMALL_START.name, small));
-    for (const [name, seen] of await caughtUp(kind, directoryOf(kind), data)) print(lineOf(kind, name, seen));
-    for (const [name, seen] of await allKilled(kind, directoryOf(kind), data)) print(lineOf(kind, name, seen));
+    await results.return();
   }
+}
+
+async function* alone(kind: Kind, newDirectory: () => string, data: Data): Results {
+  const servers = await Servers.start(kind, newDirectory(), { size: 1, sync: true, ...heapOf(data) });
+  try {
+    for (const { run } of JOBS) yield await observed(servers, 0, 0, () => run(servers, data));
+    yield await started(servers, "SIGKILL");
+  } finally {
+    await servers.close();
+  }
+}
+
+async function* smallStart(kind: Kind, newDirectory: () => string): Results {
+  yield await medianStart(kind, newDirectory, putAllOf(SMALL_START, SMALL_START.keys, 1));
 }
 
 function heapOf({ heapMiB }: Data): { readonly heapMiB?: number } {
@@ -113,13 +151,13 @@ function heapOf({ heapMiB }: Data): { readonly heapMiB?: number } {
 }
 
 /** A member of three comes back when the others' logs no longer have what it missed, so that it needs a snapshot. */
-async function caughtUp(kind: Kind, directory: string, data: Data): Promise<readonly (readonly [string, Observed])[]> {
+async function* caughtUp(kind: Kind, newDirectory: () => string, data: Data): Results {
   const snapshotCount = Math.max(1_000, Math.ceil(data.keys / SNAPSHOTS));
-  const servers = await Servers.start(kind, directory, { size: 3, sync: true, snapshotCount, ...heapOf(data) });
+  const servers = await Servers.start(kind, newDirectory(), { size: 3, sync: true, snapshotCount, ...heapOf(data) });
   try {
     const leader = await servers.leader();
     const [lost, follower] = [0, 1, 2].filter((place) => place !== leader);
-    if (lost === undefined || follower === undefined) return [];
+    if (lost === undefined || follower === undefined) return;
     const at = (place: number): readonly string[] => servers.endpoints.slice(place, place + 1);
     await servers.kill(lost);
     say(`${kind}: puts while a member is down`);
@@ -133,25 +171,22 @@ async function caughtUp(kind: Kind, directory: string, data: Data): Promise<read
       servers.restart(lost);
       while (!(await isBack())) await pause(50);
     });
-    const receiving = {
+    yield sending;
+    yield {
       ...sending,
       processorSeconds: servers.processorSeconds(lost),
       pauseMs: null,
       turnMs: await servers.longestTurnMs(lost),
       memory: servers.memoryOf(lost),
     };
-    return [
-      ["one of three sends a snapshot", sending],
-      ["another one starts and receives it", receiving],
-    ];
   } finally {
     await servers.close();
   }
 }
 
 /** All members of three are killed just after scattered writes, which leave the most to apply at the next start. */
-async function allKilled(kind: Kind, directory: string, data: Data): Promise<readonly (readonly [string, Observed])[]> {
-  const servers = await Servers.start(kind, directory, { size: 3, sync: true, ...heapOf(data) });
+async function* allKilled(kind: Kind, newDirectory: () => string, data: Data): Results {
+  const servers = await Servers.start(kind, newDirectory(), { size: 3, sync: true, ...heapOf(data) });
   try {
     const { share, times, putsAtOnce } = REWRITES;
     const [keys, value] = [Math.ceil(data.keys * share), Buffer.alloc(data.valueBytes, "v")];
@@ -161,16 +196,11 @@ async function allKilled(kind: Kind, directory: string, data: Data): Promise<rea
       );
       return putAll([...new Set(some)], value);
     };
-    say(`${kind}: three write a few keys many times`);
     const leader = await servers.leader();
     const write = (): Promise<void> =>
       callAll(servers.endpoints.slice(leader, leader + 1), (keys * times) / putsAtOnce, "transactions", transaction);
-    const writing = await observed(servers, leader, leader, write);
-    say(`${kind}: all three start after kill -9`);
-    return [
-      ["three write a twentieth 12 times", writing],
-      ["all three start after kill -9", await started(servers, "SIGKILL")],
-    ];
+    yield await observed(servers, leader, leader, write);
+    yield await started(servers, "SIGKILL");
   } finally {
     await servers.close();
   }

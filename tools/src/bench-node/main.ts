@@ -12,7 +12,7 @@ import { measureCatchUp } from "./catch-up.ts";
 import { FAN_OUT_CASES, runFanOut } from "./fan-out.ts";
 import { failover, memoryAfter, putsAlone, putsAt, readsAt, recoveryOf, watchFanOut } from "./figures.ts";
 import type { Figure } from "./figures.ts";
-import { runJobs } from "./jobs.ts";
+import { jobsWith, runJobs } from "./jobs.ts";
 import { misfitIn } from "./modes.ts";
 import { say } from "./progress.ts";
 import { benchProtocols, tableOf } from "./protocols.ts";
@@ -29,7 +29,7 @@ const USAGE = `Usage: npm run bench:node -- [options]
   --protocols   instead of all that: a table of the protocols that quorate runs, without etcd
   --catch-up    instead of all that: how a member catches up over a poor line, with each protocol; --only names a case or a protocol
   --fan-out     instead of all that: the same as --jobs, for what goes to very many clients at once; --only names a case
-  --jobs        instead of all that: processor time, pauses and memory of what takes a member long
+  --jobs        instead of all that: processor time, pauses and memory of what takes a member long; --only names a job or a server
   --keys N      with --jobs: how many keys it has then (100000)
   --bytes N     with --jobs: the size of their values (100)
   --heap MIB    with --jobs: the limit of quorate's heap; without it, Node's own
@@ -137,7 +137,9 @@ if (values.jobs) {
     valueBytes: wholeFrom(0, "bytes", values.bytes),
     ...(values.heap === undefined ? {} : { heapMiB: wholeFrom(128, "heap", values.heap) }),
   };
-  await runJobs(data, ["quorate", "etcd"], folderOf);
+  const chosen = jobsWith(values.only, ["quorate", "etcd"]);
+  if (chosen.length === 0) fail(`No job has "${values.only}" in its name.`);
+  await runJobs(data, chosen, folderOf);
   process.exit(0);
 }
 

@@ -7,7 +7,7 @@ const FLAGS_OF_MODES: ReadonlyMap<string, readonly string[]> = new Map([
   ["protocols", ["seconds", "rounds"]],
   ["catch-up", ["only"]],
   ["fan-out", ["only"]],
-  ["jobs", ["keys", "bytes", "heap"]],
+  ["jobs", ["only", "keys", "bytes", "heap"]],
 ]);
 
 /** The warning for the first of these flags that would have no effect, or null. Their names have no dashes in front. */

@@ -22,9 +22,13 @@ const COLUMNS = ["seconds", "processor s", "pause ms", "turn ms", "memory MiB", 
 
 export const HEAD: string = "".padEnd(48) + COLUMNS.map((column) => column.padStart(12)).join("");
 
+export function labelOf(kind: Kind, name: string): string {
+  return `${kind}: ${name}`;
+}
+
 export function lineOf(kind: Kind, name: string, seen: Observed): string {
   const { seconds, processorSeconds, pauseMs, turnMs, memory, stolenPercent, error } = seen;
-  const label = `${kind}: ${name}`.padEnd(48);
+  const label = labelOf(kind, name).padEnd(48);
   if (error !== null) return `${label}  ${error}`;
   const rest = [pauseMs, turnMs, memory?.own ?? null, memory?.files ?? null, stolenPercent].map(wholeOf);
   return `${label}${[seconds.toFixed(2), processorSeconds.toFixed(2), ...rest].map((text) => text.padStart(12)).join("")}`;
