@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { jobsWith } from "./jobs.ts";
+import { jobsWith, runJobs } from "./jobs.ts";
 
 const labelsOf = (text: string) =>
   jobsWith(text, ["quorate", "etcd"]).flatMap(({ kind, names }) => names.map((name) => `${kind}: ${name}`));
@@ -10,4 +10,16 @@ test.each([
   ["dance", []],
 ])("--only %j runs its jobs, and those that make their data", (text, labels) => {
   expect(labelsOf(text)).toEqual(labels);
+});
+
+test("without --only, all 15 jobs run with both servers", () => {
+  expect(labelsOf("")).toHaveLength(30);
+});
+
+test("a job without a result is an error", async () => {
+  const run = async function* () {
+    yield* [];
+  };
+  const running = runJobs({ keys: 100, valueBytes: 1 }, [{ kind: "etcd", names: ["dance"], run }], () => "");
+  await expect(running).rejects.toThrow('"etcd: dance" gave no result.');
 });

@@ -126,8 +126,10 @@ export async function runJobs(
     for (const name of names) {
       say(labelOf(kind, name));
       const result = await results.next();
-      if (result.done !== true) print(lineOf(kind, name, result.value));
+      if (result.done === true) throw new Error(`"${labelOf(kind, name)}" gave no result.`);
+      print(lineOf(kind, name, result.value));
     }
+    // Stops the servers.
     await results.return();
   }
 }

@@ -4,6 +4,7 @@ import { misfitIn } from "./modes.ts";
 test.each([
   [["warm", "only"], null],
   [["keys", "jobs"], null],
+  [["only", "jobs"], null],
   [["warm", "protocols"], "--warm has no effect with --protocols."],
   [["jobs", "fan-out"], "--jobs has no effect with --fan-out."],
   [["keys"], "--keys has no effect without --jobs."],
