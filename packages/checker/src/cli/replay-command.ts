@@ -31,7 +31,7 @@ import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { emitTest } from "./emit-test.ts";
 import { interruption } from "./interruption.ts";
-import { resultOfOnly, withOnly } from "../gate/jobs.ts";
+import { searchForOne } from "../one-property.ts";
 import { asUserErrors, buildSpec, runSpec } from "../run-spec.ts";
 import { afterUncaught } from "../uncaught.ts";
 import { pictureLines, savePicture, savePictures } from "./pictures.ts";
@@ -115,17 +115,17 @@ async function searchAgain(
 ): Promise<ExitCode> {
   const onProgress = (progress: Progress): void => console.progress(name, progress);
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(length, kind) };
-  const only = withOnly(spec, property);
-  const found = await afterUncaught(runSpec(name, only, parameters, limits, { onProgress, signal: interruption() }));
-  const result = resultOfOnly(found, property);
+  const result = await searchForOne(spec, property, (only) =>
+    afterUncaught(runSpec(name, only, parameters, limits, { onProgress, signal: interruption() })),
+  );
   console.clearProgress();
   reportTrace(console, result);
-  const drawing = { title: name, subject: () => buildSpec(name, only, parameters), options };
+  const drawing = { title: name, subject: () => buildSpec(name, spec, parameters), options };
   reportSaved(console, new Map(), await savePictures(console, result, new Map(), drawing));
   if (result.failure !== null) return EXIT.evaluation;
   const traces = isAboutRuns(kind) ? "runs" : `traces of up to ${length} states`;
   if (result.verdict === "violated") {
-    const isBroken = result.properties.some(({ verdict }) => verdict === "violated");
+    const isBroken = result.properties.some((own) => own.name === property && own.verdict === "violated");
     const what = isBroken ? "still breaks, by this other trace" : "is not tested today, so it is not known to hold";
     console.report(console.colors.red(`${property} ${what}.`));
     return EXIT.expectation;

@@ -207,8 +207,12 @@ export async function doJob(
   return { parameters, result, breaksUnedited: again !== null && catchOf(mutant, again) !== null };
 }
 
-/** The spec with one property only: a mutant must be caught by its own property. */
-export function withOnly(spec: Spec, property: string): Spec {
+/**
+ * The spec with one property only: a mutant must be caught by its own property.
+ *
+ * @param judgesEnds whether `quiescent` properties can still break beside `deadlock`
+ */
+export function withOnly(spec: Spec, property: string, judgesEnds = false): Spec {
   const only = <T>(record: { readonly [name: string]: T } | undefined): { readonly [name: string]: T } =>
     Object.fromEntries(Object.entries(record ?? {}).filter(([name]) => name === property));
   return {
@@ -218,12 +222,13 @@ export function withOnly(spec: Spec, property: string): Spec {
       const { always, step, sometimes, quiescent, eventually, leadsTo, alwaysPossible, valency, refines } =
         subject.options;
       const { nodeSteps } = subject.kind === "cluster" ? subject.options : {};
+      const ends = judgesEnds ? quiescent : alwaysTrue(quiescent);
       const options = {
         always: only<unknown>(always),
         step: only<unknown>(step),
         nodeSteps: only<unknown>(nodeSteps),
         sometimes: only<unknown>(sometimes),
-        quiescent: property === "deadlock" ? alwaysTrue(quiescent) : only<unknown>(quiescent),
+        quiescent: property === "deadlock" ? ends : only<unknown>(quiescent),
         eventually: only<unknown>(eventually),
         leadsTo: only<unknown>(leadsTo),
         alwaysPossible: only<unknown>(alwaysPossible),

@@ -111,7 +111,11 @@ function follow(system: System, { action, state }: TraceStep, initial: boolean):
 
 function breaks(system: System, { property, kind }: Claim): boolean {
   // As in a search, `quiescent` properties decide whether a state without successors is a proper end.
-  if (kind === "deadlock") return system.quiescent.length === 0 && successorsOf(system, false).length === 0;
+  if (kind === "deadlock") {
+    if (successorsOf(system, false).length > 0) return false;
+    const quiescence = new Quiescence(system);
+    return system.quiescent.length === 0 || (quiescence.isHere() && quiescence.firstBroken() !== null);
+  }
   if (kind === "quiescent" && !new Quiescence(system).isHere()) return false;
   // A step property and a property of node steps may have the same name.
   return predicatesOf(system, kind).some((predicate) => predicate.name === property && !predicate.test());

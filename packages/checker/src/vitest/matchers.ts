@@ -5,8 +5,8 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { judge, reasonOf } from "../expectation.ts";
 import { EXIT } from "../exit.ts";
 import { setting } from "../catalog/settings.ts";
-import { resultOfOnly, withOnly } from "../gate/jobs.ts";
 import type { Model } from "../model/model.ts";
+import { searchForOne } from "../one-property.ts";
 import { anything, each, fields, list, oneOf, text, yesOrNo } from "../options.ts";
 import type { Check } from "../options.ts";
 import { isAboutRuns, levelsTo, PROPERTY_KINDS } from "../properties.ts";
@@ -86,8 +86,8 @@ export async function toHold(this: unknown, received: unknown, options: HoldOpti
   checkHoldOptions(options, "toHold(...)");
   const { parameters = {}, property, ...limits } = options;
   const { spec, values } = subjectOf(received, parameters);
-  const found = await runSpec("the spec", property === undefined ? spec : withOnly(spec, property), values, limits);
-  const result = property === undefined ? found : resultOfOnly(found, property);
+  const search = (variant: Spec): Promise<RunResult> => runSpec("the spec", variant, values, limits);
+  const result = await (property === undefined ? search(spec) : searchForOne(spec, property, search));
   if (property !== undefined && !result.properties.some(({ name }) => name === property)) {
     throw new TypeError(absenceText(spec.build(values), property));
   }
@@ -101,7 +101,7 @@ export async function toHold(this: unknown, received: unknown, options: HoldOpti
     ({ kind, verdict }) =>
       (kind === "sometimes" && verdict === "unknown") || (kind === "quiescent" && result.quiescent === 0),
   );
-  return matched(result, this, property === undefined || !isUntested);
+  return matched(result, this, property, property === undefined || !isUntested);
 }
 
 /**
@@ -134,11 +134,17 @@ export async function toSurvive(
     if (isFollowed) return { pass: true, message: () => `${property} holds after each of these steps.` };
   }
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(steps.length + 1, kind) };
-  return matched(resultOfOnly(await runSpec("the spec", withOnly(spec, property), values, limits), property), this);
+  const result = await searchForOne(spec, property, (only) => runSpec("the spec", only, values, limits));
+  return matched(result, this, property);
 }
 
 /** @param mayEndAtDepth whether a search to `depthMax` is enough */
-function matched(result: RunResult, assertion: unknown, mayEndAtDepth = true): MatcherResult {
+function matched(
+  result: RunResult,
+  assertion: unknown,
+  property: string | undefined,
+  mayEndAtDepth = true,
+): MatcherResult {
   const outcome = judge(result, null);
   const isDeepEnough = mayEndAtDepth && result.limit === "max-depth";
   if (outcome.exitCode === EXIT.ok || isDeepEnough) {
@@ -146,8 +152,11 @@ function matched(result: RunResult, assertion: unknown, mayEndAtDepth = true): M
     return { pass: true, message: () => `All properties hold in ${states}, and one of them should not.` };
   }
   const lines = collected((console) => reportTrace(console, result));
+  const isOfOther =
+    property !== undefined &&
+    result.properties.some(({ name, verdict }) => verdict === "violated" && name !== property);
   // A search without a verdict fails the test, also after `.not`.
-  const hasVerdict = outcome.exitCode !== EXIT.evaluation && outcome.exitCode !== EXIT.incomplete;
+  const hasVerdict = !isOfOther && outcome.exitCode !== EXIT.evaluation && outcome.exitCode !== EXIT.incomplete;
   return {
     pass: !hasVerdict && isNegated(assertion),
     message: () => [reasonOf(result, outcome), ...lines].join("\n"),
