@@ -68,6 +68,8 @@ export interface RunResult extends Progress {
   readonly limit: LimitName | null;
   /** Sentences on fields that functions look for in states, and that none has: these are always undefined. Also on functions that tell equal records apart by ===. */
   readonly missingFields?: readonly string[];
+  /** The same if `depthMax` ended the search. Deeper states may have these fields. */
+  readonly missingToDepth?: readonly string[];
   /** Sentences on options that probably check less than they seem to. Absent if there is none. */
   readonly oddOptions?: readonly string[];
   /** Only in the result of one of several searches: from these, `missingFields` is found for all together. */
@@ -163,6 +165,9 @@ export function resultOf(
     isConstrained: explorer.isConstrained,
     // Other states might have them.
     ...(ending === null ? { missingFields: system.missingFields?.sentences() ?? [] } : {}),
+    ...(ending?.type === "limit" && ending.limit === "max-depth"
+      ? { missingToDepth: system.missingFields?.sentences() ?? [] }
+      : {}),
     quiescent: reduction?.report.isCounted === true ? full.quiescent : explorer.quiescent,
     timers: system.timers(),
     workers: 1,

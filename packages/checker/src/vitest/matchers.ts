@@ -2,10 +2,14 @@
 
 import { absenceText } from "../absent-property.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { strayTimeout } from "../cluster/timers.ts";
+import type { TimerUse } from "../engine/system.ts";
+import { withOnly } from "../gate/jobs.ts";
 import { judge, reasonOf } from "../expectation.ts";
 import { EXIT } from "../exit.ts";
 import { setting } from "../catalog/settings.ts";
 import type { Model } from "../model/model.ts";
+import { oddOptionsOf } from "../odd-options.ts";
 import { searchForOne } from "../one-property.ts";
 import { anything, each, fields, list, oneOf, text, yesOrNo } from "../options.ts";
 import type { Check } from "../options.ts";
@@ -13,6 +17,7 @@ import { isAboutRuns, levelsTo, PROPERTY_KINDS } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import { collected } from "../report/console.ts";
 import { reportTrace } from "../report/text.ts";
+import { warningsOf } from "../report/warnings.ts";
 import type { RunLimits, RunResult } from "../run.ts";
 import { runSpec } from "../run-spec.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
@@ -95,7 +100,6 @@ export async function toHold(this: unknown, received: unknown, options: HoldOpti
   if (ofRuns !== undefined) {
     throw new TypeError(`${ofRuns.name} is about whole runs, so it needs all states: leave out depthMax.`);
   }
-  for (const sentence of [...(result.missingFields ?? []), ...(result.oddOptions ?? [])]) process.emitWarning(sentence);
   // Otherwise a test of one such property would pass without a state that it is about.
   const isUntested = result.properties.some(
     ({ kind, verdict }) =>
@@ -131,7 +135,12 @@ export async function toSurvive(
     }
     // A constraint may exclude these steps, and leave others that lead to the bug.
     const isFollowed = replays.length > 0 && replays.every(({ verdict }) => verdict === "holds");
-    if (isFollowed) return { pass: true, message: () => `${property} holds after each of these steps.` };
+    if (isFollowed) {
+      const only = withOnly(spec, property).build(values);
+      warn(oddOptionsOf(only));
+      warnOfSomeStates(system.missingFields?.sentences() ?? [], system.timers());
+      return { pass: true, message: () => `${property} holds after each of these steps.` };
+    }
   }
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(steps.length + 1, kind) };
   const result = await searchForOne(spec, property, (only) => runSpec("the spec", only, values, limits));
@@ -145,6 +154,8 @@ function matched(
   property: string | undefined,
   mayEndAtDepth = true,
 ): MatcherResult {
+  warn(warningsOf(result));
+  if (result.missingToDepth !== undefined) warnOfSomeStates(result.missingToDepth, result.timers);
   const outcome = judge(result, null);
   const isDeepEnough = mayEndAtDepth && result.limit === "max-depth";
   if (outcome.exitCode === EXIT.ok || isDeepEnough) {
@@ -161,6 +172,17 @@ function matched(
     pass: !hasVerdict && isNegated(assertion),
     message: () => [reasonOf(result, outcome), ...lines].join("\n"),
   };
+}
+
+function warn(sentences: readonly string[]): void {
+  for (const sentence of sentences) process.emitWarning(sentence);
+}
+
+/** Other states may have these fields and timers, but the test passes without them. */
+function warnOfSomeStates(missingFields: readonly string[], timers: TimerUse): void {
+  const stray = strayTimeout(timers);
+  const sentences = stray === null ? missingFields : [...missingFields, `${stray}.`];
+  warn(sentences.map((sentence) => `as far as this test looks, ${sentence}`));
 }
 
 /** @throws UserError if the parameters don't fit */

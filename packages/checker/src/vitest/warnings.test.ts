@@ -1,0 +1,50 @@
+import { expect, onTestFinished, test, vi } from "vitest";
+import { model, value } from "../model/model.ts";
+import { scriptedCluster, send, set } from "../testing/scripted.ts";
+import { toHold, toSurvive } from "./matchers.ts";
+import type { MatcherResult } from "./matchers.ts";
+
+const faulty = model(
+  { log: value<{ size: number; sice?: number }>({ size: 0 }) },
+  {
+    actions: (action) => ({ add: action(({ log }) => ({ log: { size: (log.size + 1) % 5 } })) }),
+    always: { isShort: ({ log }) => (log.sice ?? 0) < 1, isFine: ({ log }) => log.size < 5 },
+    step: { grows: ({ log }) => log.size >= 0 },
+  },
+);
+
+async function warningsOf(match: () => Promise<MatcherResult>): Promise<readonly unknown[]> {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  expect((await match()).pass).toBe(true);
+  return warn.mock.calls.map(([sentence]) => sentence);
+}
+
+test.each([
+  ["isShort", "always", "add", ["reads sice"]],
+  ["isShort", "always", "renamed", ["reads sice"]],
+  ["grows", "step", "add", ["takes one argument"]],
+  ["grows", "step", "renamed", ["takes one argument"]],
+  ["isFine", "always", "add", []],
+] as const)("toSurvive has the warnings of %s (%s) after the step %s", async (property, kind, step, texts) => {
+  const warnings = await warningsOf(() => toSurvive(faulty, { property, kind, steps: [step] }));
+  expect(warnings).toEqual(texts.map((text) => expect.stringContaining(text)));
+});
+
+test("toHold warns of a misspelt field within its depth", async () => {
+  const warnings = await warningsOf(() => toHold(faulty, { property: "isShort", depthMax: 2 }));
+  expect(warnings).toEqual([expect.stringContaining("reads sice")]);
+});
+
+test("toHold warns of a misspelt timer within its depth", async () => {
+  const subject = scriptedCluster(
+    { bob: { start: [set("alarm"), send("bob", "a")] } },
+    { eventually: {}, timeouts: { alrm: 1 }, always: { quiet: (s) => !s.node("bob").disk } },
+  );
+  expect(await warningsOf(() => toHold(subject, { depthMax: 1 }))).toEqual([expect.stringContaining("names alrm")]);
+});
+
+test("toHold warns of a model without properties", async () => {
+  const empty = model({ n: value(0) }, { actions: () => ({}), deadlock: "allowed" });
+  expect(await warningsOf(() => toHold(empty))).toEqual(["the model has no properties."]);
+});
