@@ -6,8 +6,11 @@ import { errorText } from "@quorate/core/words";
 import { esbuild } from "../esbuild.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { FINDING } from "../mutants/compile.ts";
+import { hashesOf } from "./file-hashes.ts";
+import type { FileHashes } from "./file-hashes.ts";
 import { loadedFiles } from "./loaded-files.ts";
 import { AS_IN_NODE } from "./resolving.ts";
+import { isInstalled } from "./shipped.ts";
 
 /** The part of the checker that explores states. Installed packages contain it too. */
 const ENGINE = fileURLToPath(new URL("../../src/run.ts", import.meta.url));
@@ -24,6 +27,21 @@ export async function hashOfSources(
   purpose: string,
   engine: string = ENGINE,
 ): Promise<string> {
+  return (await readSources(files, purpose, engine)).hash;
+}
+
+export interface Sources {
+  readonly hash: string;
+  /** Without those of installed packages. */
+  readonly files: FileHashes;
+}
+
+/** As `hashOfSources`, with the single files. */
+export async function readSources(
+  files: readonly string[],
+  purpose: string,
+  engine: string = ENGINE,
+): Promise<Sources> {
   try {
     const bundle = await esbuild().build({
       ...FINDING,
@@ -47,7 +65,8 @@ export async function hashOfSources(
     // esbuild does not follow computed names, and drops imports that a package declares to be without effect.
     const others = (await loadedFiles()).filter((file) => !bundled.has(file));
     const texts = [bundle.outputFiles[0]?.text ?? "", ...(await Promise.all(others.map(codeIn))).sort()];
-    return createHash("sha256").update(texts.join("\0")).digest("hex");
+    const own = [...Object.keys(bundle.metafile.inputs), ...others].filter((file) => !isInstalled(resolve(file)));
+    return { hash: createHash("sha256").update(texts.join("\0")).digest("hex"), files: hashesOf(own) };
   } catch (error) {
     throw new UserError(
       EXIT.load,

@@ -2,6 +2,7 @@
 
 import { statSync } from "node:fs";
 import * as z from "zod";
+import { changedFile } from "../catalog/file-hashes.ts";
 import { openConsole } from "../report/console.ts";
 import { joinTables, reportMatrix } from "../report/matrix.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
@@ -60,6 +61,7 @@ const schema: z.ZodType<ShardResults> = z.object({
   parts: z.int().positive(),
   whole: z.string(),
   sources: z.string().exactOptional(),
+  files: z.record(z.string(), z.string()).exactOptional(),
   flags: z.array(z.string()).exactOptional(),
   grep: z.array(z.string()).exactOptional(),
   isUnloaded: z.literal(true).exactOptional(),
@@ -91,15 +93,23 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
       throw mismatch(all, `${why}: their specs, their --grep or their number of parts differ.`);
     }
   }
-  const [one, ...more] = all.filter(({ sources }) => sources !== undefined);
-  const changed = more.find(({ sources }) => sources !== one?.sources);
+  // A file without a hash is of an earlier version, or of sources that could not be bundled. Neither is true of one with a hash.
+  const changed = others.find(({ sources }) => sources !== first.sources);
   if (changed !== undefined) {
-    const why = `${changed.file} and ${one?.file} are of different sources`;
+    const why = `${changed.file} and ${first.file} are of different sources`;
     throw mismatch(all, `${why}: run one of these parts again.`);
   }
   const results = withoutRepeats(all.flatMap((part) => part.results)).filter(
     ({ index }) => index >= 0 && index < first.size,
   );
+  const stale = staleText(all);
+  if (stale !== null) {
+    // Failures may still be read while they are being fixed.
+    const isGood = results.length === first.size && [...results, ...faults].every((one) => one.exitCode === EXIT.ok);
+    if (isGood)
+      throw new UserError(EXIT.load, `${stale} Run the parts again, or merge in a folder without the sources.`);
+    console.note(`quorate-check: warning: ${stale}`);
+  }
   for (const { report } of [...results, ...faults]) console.report(report);
   for (const whole of joinTables(results.flatMap((result) => result.table ?? []))) {
     console.report("");
@@ -131,6 +141,18 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   );
   if (first.grep !== undefined) console.report(selectionText(first.grep));
   return code;
+}
+
+/** Names a source that is different here; null if there is none. The parts have the same code, so it is enough if one is current. */
+function staleText(parts: readonly (ShardResults & { readonly file: string })[]): string | null {
+  let text: string | null = null;
+  for (const { file, files } of parts) {
+    if (files === undefined) continue;
+    const changed = changedFile(files);
+    if (changed === null) return null;
+    text ??= `${file} is of another version of ${changed}.`;
+  }
+  return text;
 }
 
 /** The error for parts that don't fit together. A spec that only some could load changes their work and their sources. */

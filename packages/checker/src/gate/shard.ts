@@ -9,7 +9,8 @@ import { dirname, relative } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { errorText } from "@quorate/core/words";
 import { InvalidArgumentError } from "commander";
-import { hashOfSources } from "../catalog/sources.ts";
+import { readSources } from "../catalog/sources.ts";
+import type { Sources } from "../catalog/sources.ts";
 import { openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import type { Table } from "../report/matrix.ts";
@@ -75,6 +76,8 @@ export interface ShardResults extends Shard {
   readonly whole: string;
   /** A hash of the specs, of their manifests and mutants, and of all that they import. Earlier versions did not save it. */
   readonly sources?: string;
+  /** For `merge` to compare with its own folder. Earlier versions did not save them. */
+  readonly files?: Sources["files"];
   /** Those of `STRICT_FLAGS` that the part had. Earlier versions did not save them. */
   readonly flags?: readonly string[];
   /** The patterns of `--grep`, if it had any. */
@@ -131,12 +134,12 @@ export function workOf(all: readonly Work[], { part, parts }: Shard): readonly n
 }
 
 /** The hash by which `merge` tells results of different sources apart; null if there is none. */
-async function sourcesOf(console: Console, all: readonly Work[], { shard }: ShardOptions): Promise<string | null> {
+async function sourcesOf(console: Console, all: readonly Work[], { shard }: ShardOptions): Promise<Sources | null> {
   const read = all.filter(({ loadError }) => loadError === undefined);
   const expectations = read.flatMap((work) => work.expectations ?? []).filter((file) => existsSync(file));
   const files = new Set([...read.map(({ file }) => file), ...expectations]);
   try {
-    return await hashOfSources([...files], "the results");
+    return await readSources([...files], "the results");
   } catch (error) {
     // Some specs run although they can't be bundled, and the results of a whole run are of use without others.
     if (shard !== undefined || !(error instanceof UserError)) throw error;
@@ -177,7 +180,7 @@ export class ShardRun {
   readonly #shard: Shard;
   readonly #file: string | null;
   readonly #junit: string | null;
-  readonly #sources: string | null;
+  readonly #sources: Sources | null;
   readonly #flags: readonly string[];
   readonly #grep: readonly string[];
   readonly #started = performance.now();
@@ -244,7 +247,7 @@ export class ShardRun {
     ShardRun.#current.fail(0, error);
   }
 
-  private constructor(console: Console, all: readonly Work[], options: ShardOptions, sources: string | null) {
+  private constructor(console: Console, all: readonly Work[], options: ShardOptions, sources: Sources | null) {
     const { shard = { part: 1, parts: 1 }, results, junit } = options;
     this.#all = all;
     this.#shard = shard;
@@ -333,7 +336,7 @@ export class ShardRun {
       format: FORMAT,
       ...this.#shard,
       whole: createHash("sha256").update(titles).digest("hex"),
-      ...(this.#sources === null ? {} : { sources: this.#sources }),
+      ...(this.#sources === null ? {} : { sources: this.#sources.hash, files: this.#sources.files }),
       ...(this.#all[0] === LOADING ? { isUnloaded: true } : {}),
       ...(errors.length === 0 ? {} : { loadErrors: Object.fromEntries(errors) }),
       flags: this.#flags,
