@@ -14,5 +14,5 @@ test.each([
 ])("the report and the JSON of %s say that it began after a prefix", (command, verdict, flags) => {
   const { stdout, stderr } = check(command, MODEL, "--json", ...flags);
   expect(JSON.parse(stdout)).toMatchObject({ verdict, prefix: true });
-  expect(stderr).toContain("began after the prefix, whose own states were not checked.");
+  expect(stderr).toContain("began after the prefix, whose own states don't count for the verdict.");
 });

@@ -29,6 +29,7 @@ import { pileIn } from "./report/pile.ts";
 import { systemOf } from "./subject.ts";
 import { reasonOf, settingUp, SubjectError } from "./subject-error.ts";
 import { hasPrefix } from "./cluster/prefix.ts";
+import { prefixWarnings } from "./cluster/prefix-warnings.ts";
 import { ClusterSystem } from "./cluster/system.ts";
 import { symmetryReduction } from "./symmetry/index.ts";
 import type { SymmetryReduction } from "./symmetry/index.ts";
@@ -61,7 +62,7 @@ export interface RunLimits extends Limits {
    * `"symmetry"`: only by the symmetry that is declared, with the counts of the full space. `"all"`: by symmetry too.
    */
   readonly reduce?: boolean | "symmetry" | "all";
-  /** Not a limit: whether to notice fields that functions read and no state has, by default true. It takes time. */
+  /** Not a limit: whether to notice fields that functions read and no state has, and faults within a prefix. By default true. It takes time. */
   readonly noticesMissingFields?: boolean;
   /**
    * Not a limit: whether to leave out the parts of the result that only a long report shows. It then has no `variety` and no traces of
@@ -110,6 +111,7 @@ export async function run(
     const own = {
       ...bounds,
       isBrief: true,
+      noticesMissingFields: false,
       millisecondsMax: (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - spent,
     };
     const call = { started: now, limits: own, onProgress: () => {}, signal };
@@ -272,7 +274,9 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const found = resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
   // What a function has read is not noted if it has never returned.
   const tellsReads = limits.isBrief === true && isAlone && reduction === null && found.failure === null;
-  const oddOptions = oddOptionsOf(subject);
+  const isStopped = found.failure !== null || (found.limit !== null && found.limit !== "max-depth");
+  const testsPrefix = !isStopped && limits.noticesMissingFields !== false;
+  const oddOptions = [...oddOptionsOf(subject), ...(testsPrefix ? prefixWarnings(subject, found.properties) : [])];
   const result: RunResult = {
     ...found,
     ...(oddOptions.length === 0 ? {} : { oddOptions }),

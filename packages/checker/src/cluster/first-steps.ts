@@ -28,6 +28,7 @@ export class FirstSteps {
   readonly #beforeStart: readonly number[];
   /** The current step, for errors. */
   #place = "prefix";
+  #onState: (when: string) => void = () => {};
 
   /** @param locals those before the start, with the disks */
   constructor(system: ClusterSystem, locals: readonly number[], histories: number) {
@@ -37,11 +38,16 @@ export class FirstSteps {
     this.histories = histories;
   }
 
-  /** @throws SubjectError if a step of the prefix can't happen */
-  play(): void {
+  /**
+   * @param onState called before the first step of the prefix, and after each of its events
+   * @throws SubjectError if a step of the prefix can't happen
+   */
+  play(onState?: (when: string) => void): void {
     const { prefix = [] } = this.#system.options;
     for (const node of this.locals.keys()) this.#happen(node, { type: "start", isFirst: true });
     if (prefix.length === 0) return;
+    this.#onState = (when) => onState?.(when + this.#disksText());
+    this.#onState("before prefix[0]");
     this.#flush();
     for (const [index, step] of prefix.entries()) {
       this.#place = `prefix[${index}]`;
@@ -78,7 +84,11 @@ export class FirstSteps {
     const kept = this.inFlight.filter((envelope) => !this.#selects("lose", selected, envelope));
     if (selected !== "all" && kept.length === this.inFlight.length)
       this.#fail(`lose selects no message. ${this.#inFlightText()}`);
-    this.inFlight = kept;
+    // One at a time, as in a search.
+    for (const lost of this.inFlight.filter((envelope) => !kept.includes(envelope))) {
+      this.inFlight.splice(this.inFlight.indexOf(lost), 1);
+      this.#onState(`in ${this.#place}`);
+    }
   }
 
   #fire(name: string, timer: string): void {
@@ -147,7 +157,11 @@ export class FirstSteps {
   }
 
   #apply(node: number, outcome: number): void {
-    if (outcome <= NOTHING_HAPPENS) return;
+    if (outcome > NOTHING_HAPPENS) this.#change(node, outcome);
+    this.#onState(`in ${this.#place}`);
+  }
+
+  #change(node: number, outcome: number): void {
     const { records, sends } = this.#system.outcomes;
     const record = outcome * RECORD;
     this.locals[node] = records[record + NEXT] as number;

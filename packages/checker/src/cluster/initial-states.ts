@@ -6,6 +6,9 @@ import { FirstSteps } from "./first-steps.ts";
 import { fingerprintOf } from "./last-state-sink.ts";
 import type { ClusterSystem } from "./system.ts";
 
+/** Gets each state of a prefix, with words for its place. */
+type PrefixListener = (state: KeptState, when: string) => void;
+
 /** Each combination of disks, as the nodes' local states before their start. */
 export function diskChoices(system: ClusterSystem): readonly (readonly number[])[] {
   const { nodes, faults } = system.options;
@@ -27,8 +30,13 @@ export function diskChoices(system: ClusterSystem): readonly (readonly number[])
  * @param locals one of `diskChoices`
  * @param isSet whether equal messages in flight are one
  */
-export function initialState(system: ClusterSystem, locals: readonly number[], isSet: boolean): KeptState {
-  const { histories, historyAt, links, linksAt, outcomes } = system;
+export function initialState(
+  system: ClusterSystem,
+  locals: readonly number[],
+  isSet: boolean,
+  onState?: PrefixListener,
+): KeptState {
+  const { histories, historyAt } = system;
   const slots = new Int32Array(system.slots);
   for (let slot = system.clientAt; slot < historyAt; slot++) slots[slot] = system.tableOf(slot).intern(0);
   for (const [index, [name, { initial }]] of Object.entries(system.options.observers ?? {}).entries()) {
@@ -38,7 +46,13 @@ export function initialState(system: ClusterSystem, locals: readonly number[], i
   slots[system.conditionsAt] = system.conditions.initial;
 
   const run = new FirstSteps(system, locals, histories.idOf(slots, historyAt));
-  run.play();
+  run.play(onState && ((when) => onState(stateOf(system, run, slots.slice(), isSet), when)));
+  return stateOf(system, run, slots, isSet);
+}
+
+/** @param slots those before the start, which are overwritten */
+function stateOf(system: ClusterSystem, run: FirstSteps, slots: Int32Array, isSet: boolean): KeptState {
+  const { histories, historyAt, links, linksAt, outcomes } = system;
   slots.set(run.locals);
   slots.set(
     histories.words.subarray(run.histories * histories.count, (run.histories + 1) * histories.count),

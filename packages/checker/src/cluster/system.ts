@@ -101,7 +101,7 @@ export class ClusterSystem implements System, ClusterLayout {
   readonly #consumes: boolean;
   readonly #keepsAll: boolean;
   /** Whether equal messages in flight are one. */
-  readonly #isSet: boolean;
+  readonly isSet: boolean;
   /** The messages that may be forged. */
   readonly forged: readonly Envelope<Signature>[];
   readonly #forgeries: Forgeries;
@@ -139,7 +139,7 @@ export class ClusterSystem implements System, ClusterLayout {
     // Equal messages are one in a set, so a delivery that consumes it would lose the others.
     const mayMerge = !this.#consumes || network.loss === "unlimited";
     const isSet = network.order === "none" && network.duplication === "unlimited" && mayMerge;
-    this.#isSet = isSet;
+    this.isSet = isSet;
     this.#keepsAll = isSet && !this.#consumes;
     this.#loss = this.conditions.line("loss");
     this.#duplication = this.conditions.line("duplication");
@@ -230,7 +230,7 @@ export class ClusterSystem implements System, ClusterLayout {
 
   initial(sink: Sink): void {
     for (const locals of diskChoices(this)) {
-      Object.assign(this.from, initialState(this, locals, this.#isSet));
+      Object.assign(this.from, initialState(this, locals, this.isSet));
       Object.assign(this.from.notes, NO_NOTES);
       // Nothing sleeps or is suspect at the start, whatever was expanded before.
       this.#writer.sleepers.begin(NO_NOTES);

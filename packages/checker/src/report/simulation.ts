@@ -28,7 +28,7 @@ export function reportSimulation(console: Console, result: SimulationResult, com
       `${count(runs)} runs ended, ${count(steps)} steps, ${count(distinct)} distinct states`,
   );
   if (result.hasPrefix === true)
-    console.report("  The runs began after the prefix, whose own states were not checked.");
+    console.report("  The runs began after the prefix, whose own states don't count for the verdict.");
   for (const sentence of result.warnings ?? []) console.report(colors.yellow(`  Warning: ${sentence}`));
   if (found === null) {
     console.report(

@@ -225,7 +225,7 @@ export function reportCounts(console: Console, result: RunResult): void {
   reportWarnings(console, result);
   reportVariety(console, result);
   if (result.hasPrefix === true)
-    console.report("  The search began after the prefix, whose own states were not checked.");
+    console.report("  The search began after the prefix, whose own states don't count for the verdict.");
   if (isConstrained) {
     const cut = "The constraint kept states from being explored, and so all that comes after them.";
     console.report(console.colors.yellow(`  ${cut}`));

@@ -14,6 +14,7 @@ import { oddOptionsOf } from "../odd-options.ts";
 import { keyOf } from "../properties.ts";
 import type { PropertyId } from "../properties.ts";
 import { hasPrefix } from "../cluster/prefix.ts";
+import { prefixWarnings } from "../cluster/prefix-warnings.ts";
 import { NO_PROPERTIES } from "../report/warnings.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
 import { open, SubjectError } from "../run.ts";
@@ -160,7 +161,12 @@ function warningsOf(
 ): readonly string[] {
   // A state that no run has reached may have such a field.
   const ofFields = (missingFields?.sentences() ?? []).map((sentence) => `in these runs, ${sentence}`);
-  return [...ofFields, ...oddOptionsOf(subject), ...(properties.length === 0 ? [NO_PROPERTIES] : [])];
+  return [
+    ...ofFields,
+    ...oddOptionsOf(subject),
+    ...prefixWarnings(subject),
+    ...(properties.length === 0 ? [NO_PROPERTIES] : []),
+  ];
 }
 
 /** @throws SubjectError if the constraint lets no initial state be explored */

@@ -2,6 +2,7 @@
 
 import { absenceText } from "../absent-property.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { prefixWarnings } from "../cluster/prefix-warnings.ts";
 import { strayTimeout } from "../cluster/timers.ts";
 import type { TimerUse } from "../engine/system.ts";
 import { withOnly } from "../gate/jobs.ts";
@@ -137,7 +138,7 @@ export async function toSurvive(
     const isFollowed = replays.length > 0 && replays.every(({ verdict }) => verdict === "holds");
     if (isFollowed) {
       const only = withOnly(spec, property).build(values);
-      warn(oddOptionsOf(only));
+      warn([...oddOptionsOf(only), ...prefixWarnings(only)]);
       warnOfSomeStates(system.missingFields?.sentences() ?? [], system.timers());
       return { pass: true, message: () => `${property} holds after each of these steps.` };
     }

@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import { warningsOf } from "../report/warnings.ts";
+import { run } from "../run.ts";
+import { simulate } from "../simulation/simulate.ts";
+import { scriptedCluster, send, set } from "../testing/scripted.ts";
+import type { ScriptedOptions } from "../testing/scripted.ts";
+
+const SCRIPTS = {
+  ann: { start: [set("go"), send("bob", "hello")], go: [send("bob", "ping")] },
+  bob: { ping: [send("ann", "pong")] },
+};
+const prefix = [{ lose: "all" }, { node: "ann", timeout: "go" }, { deliver: "all" }, { restart: "bob" }] as const;
+const after = (options: ScriptedOptions) => scriptedCluster(SCRIPTS, { eventually: {}, prefix, ...options });
+const without = (type: string): ScriptedOptions => ({
+  always: { p: (s) => s.messages.every(({ message }) => message.type !== type) },
+});
+
+test.each<[string, ScriptedOptions]>([
+  ["always.p does not hold before prefix[0]", without("hello")],
+  ["always.p does not hold in prefix[2]", without("pong")],
+  ["always.p does not hold in prefix[1]", { ...without("ping"), network: { order: "none" } }],
+  ["step.p does not hold in prefix[0]", { step: { p: (a, b) => a.messages.length <= b.messages.length } }],
+  ["nodeSteps.p does not hold in prefix[3]", { nodeSteps: { p: (a, b) => a.up === b.up } }],
+  ["always.p can't be evaluated in prefix[3]", { always: { p: (s) => s.node("bob").up || JSON.parse("{") === 1 } }],
+])("a search and random runs warn: %s", async (text, options) => {
+  const result = await run(after(options));
+  expect([result.verdict, warningsOf(result)]).toEqual(["holds", [expect.stringContaining(text)]]);
+  expect((await simulate(after(options), { runsMax: 1 })).warnings).toEqual(warningsOf(result));
+});
+
+test("there is no warning of a property that holds in the prefix, or that the search finds violated", async () => {
+  for (const options of [without("other"), { always: { p: () => false } }])
+    expect(warningsOf(await run(after(options)))).toEqual([]);
+});
