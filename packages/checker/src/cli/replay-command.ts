@@ -2,6 +2,7 @@
 
 import { existsSync } from "node:fs";
 import type { Cluster } from "../cluster/cluster.ts";
+import { AFTER_PREFIX, hasPrefix } from "../cluster/prefix.ts";
 import { claimOf } from "../diagram/claim.ts";
 import type { Diagram } from "../diagram/diagram.ts";
 import { diagramOf } from "../diagram/from-trace.ts";
@@ -61,6 +62,7 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
   const { parameters } = setting(spec, null, origin.spec, origin.parameters);
   const subject = buildSpec(origin.spec, spec, parameters);
   const result = asUserErrors(origin.spec, () => replayInTime(open(subject), trace, origin));
+  if (subject.kind === "cluster" && hasPrefix(subject.options)) console.report(`${AFTER_PREFIX}\n`);
   if (result.trace.length > 0) reportSteps(console, result.trace);
   if (result.verdict !== "diverged") {
     const how = {
@@ -149,8 +151,8 @@ async function claimIn(
 ): Promise<Claim | null> {
   const kind = PROPERTY_KINDS.find((known) => known === word);
   if (kind === undefined) return null;
-  const claim = await claimOf(subject, { name, kind, verdict: "violated", trace, ...how });
-  return kind === "leadsTo" ? { ...claim, sentence: `Property ${name} does not hold in this run.` } : claim;
+  const sentence = kind === "leadsTo" ? `Property ${name} does not hold in this run.` : undefined;
+  return await claimOf(subject, { name, kind, verdict: "violated", trace, ...how }, sentence);
 }
 
 function readTrace(file: string): ReturnType<typeof fromItf> {

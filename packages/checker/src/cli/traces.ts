@@ -45,7 +45,7 @@ export interface TraceTarget {
  */
 export function saveTraces(
   console: Console,
-  result: Pick<RunResult, "properties">,
+  result: Pick<RunResult, "properties" | "hasPrefix">,
   target: TraceTarget,
 ): ReadonlyMap<string, string> {
   const saved = new Map<string, string>();
@@ -58,7 +58,8 @@ export function saveTraces(
     taken.add(placeOf(file));
     const origin = { spec: specFrom(file, target.spec), parameters: target.parameters, property: name, kind };
     const mutant = target.mutant === undefined ? {} : { mutant: target.mutant };
-    const fault = write(file, itfPieces(trace, { ...origin, ...mutant }, ending?.loop));
+    const prefix = result.hasPrefix === true ? { prefix: result.hasPrefix } : {};
+    const fault = write(file, itfPieces(trace, { ...origin, ...mutant, ...prefix }, ending?.loop));
     if (fault === null) saved.set(keyOf(property), file);
     else console.note(`quorate-check: warning: the trace can't be saved: ${fault}. Name another file with --trace.`);
   }

@@ -25,6 +25,9 @@ export type PrefixStep<S extends Signature> =
   /** A node stops, and never restarts. */
   | { readonly stop: string };
 
+/** Stands beside each counterexample of a cluster with a prefix. */
+export const AFTER_PREFIX = "This run begins after the model's prefix.";
+
 export function hasPrefix({ prefix = [] }: Cluster["options"]): boolean {
   return prefix.length > 0;
 }

@@ -2,6 +2,7 @@
 
 import { esbuild } from "../esbuild.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { AFTER_PREFIX, hasPrefix } from "../cluster/prefix.ts";
 import type { Model } from "../model/model.ts";
 import { optionOf } from "../properties.ts";
 import type { PropertyId, PropertyKind } from "../properties.ts";
@@ -11,11 +12,15 @@ import type { PropertyResult } from "../run.ts";
 import type { Claim } from "./from-trace.ts";
 
 /** @param result of a property that is violated, with its trace */
-export async function claimOf(subject: Cluster | Model, result: PropertyResult): Promise<Claim> {
-  const { name, kind, trace, ending, misfit } = result;
+export async function claimOf(
+  subject: Cluster | Model,
+  result: PropertyResult,
+  sentence: string = violationText(result, result.trace?.length ?? 0),
+): Promise<Claim> {
+  const { name, kind, ending, misfit } = result;
   return {
     property: name,
-    sentence: violationText(result, trace?.length ?? 0),
+    sentence: subject.kind === "cluster" && hasPrefix(subject.options) ? `${sentence} ${AFTER_PREFIX}` : sentence,
     code: misfit === undefined ? await codeOf(subject, result) : misfitText(misfit),
     label: result.valency?.disagreement === undefined ? labelOf(name, kind) : "two values are decided here",
     ...(ending === undefined ? {} : { loop: ending.loop }),

@@ -1,5 +1,6 @@
 /** Prints a run's result. */
 
+import { AFTER_PREFIX } from "../cluster/prefix.ts";
 import { fileURLToPath } from "node:url";
 import type { Console } from "./console.ts";
 import { count } from "./console.ts";
@@ -68,7 +69,7 @@ function plural(n: number, noun: string): string {
 /** Prints the counterexamples or the failure, if there are any. */
 export function reportTrace(console: Console, result: Pick<RunResult, "properties" | "failure" | "hasPrefix">): void {
   const { colors } = console;
-  const heading = result.hasPrefix === true ? "\nThis run begins after the model's prefix.\n" : "";
+  const heading = result.hasPrefix === true ? `\n${AFTER_PREFIX}\n` : "";
   for (const violated of result.properties) {
     if (violated.verdict !== "violated" || violated.trace === null) continue;
     if (violated.trace.length > LONG_TRACE) {

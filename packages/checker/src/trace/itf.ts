@@ -22,6 +22,8 @@ export interface TraceOrigin {
   readonly kind: string;
   /** The trace's mutant, if it has one. */
   readonly mutant?: string;
+  /** Set if the trace begins after a cluster's prefix. A replay does not read it, and plays the spec's prefix. */
+  readonly prefix?: true;
 }
 
 const meta = z.object({
