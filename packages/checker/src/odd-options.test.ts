@@ -64,3 +64,21 @@ test.for(["crashRecovery", "partitions"])("%s is odd if it hides a deadlock", as
   const { verdict, oddOptions } = await resultWith(1);
   expect([verdict, oddOptions]).toEqual(["violated", undefined]);
 });
+
+test("a step property that compares whole parts of two states by identity is odd", () => {
+  const subject = countingCluster({
+    step: {
+      nodes: (a, b) => a.nodes !== b.nodes,
+      messages: (a, b) => a.messages === b.messages || a.partitioned,
+      history: (a, b) => b.history !== a.history,
+      inner: (a, b) => a.nodes[0] === b.nodes[0] && a.messages.length === b.messages.length,
+      own: (a, b) => {
+        const [x, y] = [{ nodes: a.nodes.length }, { nodes: b.nodes.length }];
+        return x.nodes === y.nodes;
+      },
+    },
+  });
+  expect(oddOptionsOf(subject)).toEqual(
+    ["nodes", "messages", "history"].map((part) => expect.stringContaining(`step.${part} compares the whole ${part}`)),
+  );
+});

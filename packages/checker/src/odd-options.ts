@@ -13,6 +13,7 @@ export function oddOptionsOf(subject: Cluster | Model): readonly string[] {
   return [
     ...ofSteps,
     ...ignoringAfter("nodeSteps", subject.options.nodeSteps),
+    ...comparingViews(subject.options.step),
     ...idleCrashes(subject.options),
     ...endlessRecovery(subject.options),
     ...hiddenDeadlocks(subject.options),
@@ -44,6 +45,22 @@ function parametersIn(text: string): number | null {
   } catch {
     return null;
   }
+}
+
+const FIRST_TWO_PARAMETERS = /^[^(]*\(\s*([\w$]+)\s*,\s*([\w$]+)\s*\)/;
+const SAME_PART = /(?<![\w$.])([\w$]+)\.(nodes|messages|history)\s*[!=]==?\s*([\w$]+)\.\2(?![\w$]|\s*(?:\??\.|\[))/g;
+
+/** To make these parts one object if they are equal, the search would have to compare them in each transition. */
+function comparingViews(properties: Functions = {}): readonly string[] {
+  return Object.entries(properties).flatMap(([name, property]) => {
+    const text = property === undefined ? "" : Function.prototype.toString.call(property);
+    const states: readonly unknown[] = FIRST_TWO_PARAMETERS.exec(text)?.slice(1) ?? [];
+    const found = [...text.matchAll(SAME_PART)].find(
+      ([, left, , right]) => states.includes(left) && states.includes(right),
+    );
+    if (found === undefined) return [];
+    return [`step.${name} compares the whole ${found[2]} of two states, which are never ===. Use isEqual.`];
+  });
 }
 
 function idleCrashes({ faults = {} }: Cluster["options"]): readonly string[] {
