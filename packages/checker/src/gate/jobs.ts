@@ -184,6 +184,11 @@ export async function doJob(
     const absence = absenceText(whole.build(parameters), mutant.property);
     throw new UserError(EXIT.expectation, `${jobTitle(job)} can't be caught. ${absence}`);
   }
+  const thrown = result.failure?.error.cause;
+  // Edits have no type check, and one may outlive a name that it uses.
+  if (mutant.property === TOTALITY && thrown instanceof ReferenceError && thrown.message.endsWith(" is not defined")) {
+    throw new UserError(EXIT.expectation, `${jobTitle(job)} does not fit the code that it edits: ${thrown.message}.`);
+  }
   const caught = catchOf(mutant, result);
   if (caught === null || isProved(proved, parameters, mutant.property)) {
     return { parameters, result, breaksUnedited: false };
@@ -204,7 +209,14 @@ export async function doJob(
     const why = `the search without its edit was stopped (${again.limit}), so ${mutant.property} may break there too`;
     throw new UserError(EXIT.incomplete, `${jobTitle(job)} is caught, but ${why}. Give it smaller parameters.`);
   }
-  return { parameters, result, breaksUnedited: again !== null && catchOf(mutant, again) !== null };
+  const breaksUnedited = again !== null && catchOf(mutant, again) !== null;
+  const failure = breaksUnedited ? null : (again?.failure ?? null);
+  // Before its first state, the spec rejects the mutant's parameters. A second search comes after all states.
+  if (failure !== null && failure.trace.length > 0 && failure.isOfSecondSearch !== true) {
+    const why = `the search without its edit fails: ${failure.error.message}`;
+    throw new UserError(EXIT.expectation, `${jobTitle(job)} shows nothing, since ${why}`);
+  }
+  return { parameters, result, breaksUnedited };
 }
 
 /**
