@@ -1,8 +1,9 @@
 /** Whole nodes: writes, reads, failing leaders, new members, and snapshots for members that were down for long. */
 
 import { setImmediate as turn } from "node:timers/promises";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { RunningNode } from "./node.ts";
+import { ChangeJudge } from "./server/change-judge.ts";
 import type { Member } from "./server/member.ts";
 import { freePorts } from "./free-ports.ts";
 import { RemovedError } from "./server/removed.ts";
@@ -234,7 +235,9 @@ describe("members", () => {
     const { member } = cluster.node(await cluster.leader());
     await cluster.prepare("m2");
     const { initialCluster } = await cluster.prepare("m3");
-    // One leader would refuse the second, but two may each have allowed one.
+    // Leaders of earlier versions put a late addition into the log without judging it again.
+    const judged = vi.spyOn(ChangeJudge.prototype, "mayLog").mockReturnValue(true);
+    onTestFinished(() => judged.mockRestore());
     const added = initialCluster.slice(1).map(({ peerUrls }, at) => {
       const id = String(at + 2).repeat(16);
       return member.propose({

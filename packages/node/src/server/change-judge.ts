@@ -4,7 +4,7 @@ import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
 import { PeerError } from "../peers/index.ts";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
-import type { MemberId, StoreCommand } from "../store/types.ts";
+import type { ClientCommand, MemberId, StoreCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
 import { ChangeQueue } from "./change-queue.ts";
 import type { MemberOptions } from "./member-options.ts";
@@ -31,7 +31,7 @@ export class ChangeJudge {
 
   constructor(options: Options) {
     this.#options = options;
-    this.#queue = new ChangeQueue(options);
+    this.#queue = new ChangeQueue({ ...options, term: () => options.replication().view.term });
   }
 
   /**
@@ -69,6 +69,21 @@ export class ChangeJudge {
       const next = clock.now() + (wasSilent ? SECOND_LOOK : NEXT_LOOK) * electionMs;
       await new Promise<void>((resolve) => void clock.alarm(next, resolve));
     }
+  }
+
+  /** Whether this leader may put a command into its log now. */
+  mayLog(command: ClientCommand): boolean {
+    if (command.type === "memberAdd")
+      return command.member.isLearner || this.#mayLog({ type: "addVoter" }, command.member.id);
+    if (command.type !== "memberRemove") return true;
+    const { id } = command;
+    // The store answers that there is no such member.
+    if (!this.#options.replication().committedMembers.some((member) => member.id === id)) return true;
+    return this.#mayLog({ type: "remove", id }, id);
+  }
+
+  #mayLog(change: MembershipChange, id: MemberId): boolean {
+    return this.#queue.mayLog(change, id, () => this.#verdict(change, this.#options.replication().view.commitIndex));
   }
 
   onApplied(command: StoreCommand): void {

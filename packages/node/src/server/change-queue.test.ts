@@ -24,7 +24,7 @@ function settled(): Promise<void> {
 
 beforeEach(() => {
   clock = new FakeClock();
-  queue = new ChangeQueue({ clock, requestTimeoutMs: 1_000 });
+  queue = new ChangeQueue({ clock, requestTimeoutMs: 1_000, term: () => 1 });
   told = [];
 });
 
@@ -71,6 +71,14 @@ describe("a second removal", () => {
       ["b", "yes"],
     ]);
   });
+});
+
+test("only the allowed removal goes to the log, also a second time if the protocol has refused it", async () => {
+  await remove("a");
+  const mayLog = (id: string, answer: ChangeAnswer): boolean => queue.mayLog({ type: "remove", id }, id, () => answer);
+  expect([mayLog("b", yes), mayLog("a", no), mayLog("a", no)]).toEqual([false, true, true]);
+  clock.advance(1_000);
+  expect([mayLog("a", no), mayLog("b", yes), mayLog("a", yes)]).toEqual([false, true, false]);
 });
 
 test("a removal that is never proposed expires", async () => {

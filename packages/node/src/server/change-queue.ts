@@ -6,21 +6,33 @@
  * has allowed. It does not wait for ever, or a change that the protocol can't carry out could not be reverted.
  */
 
+import { isSame } from "@quorate/core/plain";
 import type { Clock } from "../shell/clock.ts";
-import type { StoreCommand } from "../store/types.ts";
+import type { MemberId, StoreCommand } from "../store/types.ts";
 import type { ChangeAnswer, MembershipChange } from "./member-words.ts";
 
 /**
  * The command of an allowed change is awaited for `requestTimeoutMs`. A change waits for the previous one for half of
  * that time.
  */
-export type ChangeQueueOptions = { readonly clock: Clock; readonly requestTimeoutMs: number };
+export type ChangeQueueOptions = {
+  readonly clock: Clock;
+  readonly requestTimeoutMs: number;
+  readonly term: () => number;
+};
+
+/** `term` is that of the verdict. `usedFor` is the member whose command has gone to the log with this permission. */
+type Allowed = {
+  readonly change: MembershipChange;
+  readonly term: number;
+  readonly usedFor: MemberId | null;
+  readonly isApplied: boolean;
+};
 
 export class ChangeQueue {
   readonly #options: ChangeQueueOptions;
   /** The last allowed change. It stays if the term ends, since its command may still come. */
-  #allowed: { readonly change: MembershipChange; readonly isApplied: boolean; readonly cancel: () => void } | null =
-    null;
+  #allowed: (Allowed & { readonly cancel: () => void }) | null = null;
   readonly #waiting = new Set<() => void>();
 
   constructor(options: ChangeQueueOptions) {
@@ -36,16 +48,31 @@ export class ChangeQueue {
       await this.#next(until);
     }
     const answer = judge();
-    if (answer.type === "yes") this.#hold(change, false, requestTimeoutMs);
+    if (answer.type === "yes") this.#allow(change, null);
     return answer;
+  }
+
+  /**
+   * Whether the command that adds or removes `id` may go to the log now. A permission is good for one member, and only in its term. A
+   * command without one is late, and other changes may have passed it, so `judge` decides again.
+   */
+  mayLog(change: MembershipChange, id: MemberId, judge: () => ChangeAnswer): boolean {
+    const allowed = this.#allowed;
+    if (allowed !== null && !allowed.isApplied && allowed.term === this.#options.term()) {
+      if (!isSame(allowed.change, change) || (allowed.usedFor ?? id) !== id) return false;
+      this.#allowed = { ...allowed, usedFor: id };
+      return true;
+    }
+    if (judge().type !== "yes") return false;
+    this.#allow(change, id);
+    return true;
   }
 
   /** Called for each command, also if the store has refused it. */
   onApplied(command: StoreCommand): void {
     const allowed = this.#allowed;
     if (allowed === null || allowed.isApplied || !carriesOut(command, allowed.change)) return;
-    allowed.cancel();
-    this.#hold(allowed.change, true, this.#options.requestTimeoutMs / 4);
+    this.#hold({ ...allowed, isApplied: true }, this.#options.requestTimeoutMs / 4);
   }
 
   /** Called after each turn. `isInStep` tells whether the protocol's configuration matches the list of members. */
@@ -53,9 +80,15 @@ export class ChangeQueue {
     if (this.#allowed?.isApplied === true && isInStep()) this.#release();
   }
 
-  #hold(change: MembershipChange, isApplied: boolean, ms: number): void {
+  #allow(change: MembershipChange, usedFor: MemberId | null): void {
+    const { term, requestTimeoutMs } = this.#options;
+    this.#hold({ change, term: term(), usedFor, isApplied: false }, requestTimeoutMs);
+  }
+
+  #hold(allowed: Allowed, ms: number): void {
     const { clock } = this.#options;
-    this.#allowed = { change, isApplied, cancel: clock.alarm(clock.now() + ms, () => this.#release()) };
+    this.#allowed?.cancel();
+    this.#allowed = { ...allowed, cancel: clock.alarm(clock.now() + ms, () => this.#release()) };
   }
 
   #release(): void {

@@ -418,6 +418,7 @@ export class Member implements Backend {
     const { events } = this.#options;
     return {
       ...events,
+      mayLog: (command) => this.#changes.mayLog(command),
       onApplied: (index, command, isOk) => {
         events.onApplied(index, command);
         this.#changes.onApplied(command);

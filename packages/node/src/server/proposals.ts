@@ -61,6 +61,8 @@ export type ProposalsOptions<C extends Plain> = {
   readonly admits: (count: number) => boolean;
   /** Whether a command is accepted without that question. */
   readonly isUpkeep: (command: C) => boolean;
+  /** Asked at the last moment before a command goes to the protocol here. By default all may. */
+  readonly mayLog?: (command: C) => boolean;
 };
 
 /**
@@ -104,7 +106,7 @@ export class Proposals<C extends Plain, R> {
     return this.#pending.size;
   }
 
-  /** @throws MemberError (by rejection) `notLeader` if another member than `onlyTo` leads. The command is then not in the order. */
+  /** @throws MemberError (by rejection) `notLeader` if another member than `onlyTo` leads, or `mayLog` refuses. The command is then not in the order. */
   propose(command: C, onlyTo: NodeId | null = null): Promise<R> {
     return new Promise((resolve, reject) => {
       if (this.#isStopped) {
@@ -212,12 +214,28 @@ export class Proposals<C extends Plain, R> {
     const { lotBytes } = this.#options;
     this.#refuseForOtherLeaders();
     this.#dropTimedOut();
-    const own = this.#takeOwnLot({ leaders: this.#leaders });
+    const own = this.#takeOwnLot({ leaders: this.#leaders }).filter(({ addressed }) => this.#passOwn(addressed));
     const sizeOfLot = ({ commands }: Forwarded<C>): Size => ({ bytes: sizeOf(commands), count: commands.length });
-    const forwarded = this.#forwarded.splice(0, fitting(this.#forwarded, sizeOfLot, lotBytes));
+    const forwarded = this.#forwarded
+      .splice(0, fitting(this.#forwarded, sizeOfLot, lotBytes))
+      .flatMap((lot) => this.#passForwarded(lot));
     for (const lot of forwarded) this.#taken.add(lot);
     if (this.#queue.length > 0 || this.#forwarded.length > 0) this.#options.wake();
     return [...own.map(({ addressed }) => addressed), ...forwarded.flatMap(({ commands }) => commands)];
+  }
+
+  #passOwn({ command, number }: Addressed<C>): boolean {
+    if (this.#options.mayLog?.(command) ?? true) return true;
+    this.#remove(number)?.reject(new MemberError("notLeader"));
+    return false;
+  }
+
+  /** A verdict is for a whole lot. So a command that is left out times out at its sender, and does not hold up the others. */
+  #passForwarded({ commands: all, answer, forget }: Forwarded<C>): readonly Forwarded<C>[] {
+    const commands = all.filter(({ command }) => this.#options.mayLog?.(command) ?? true);
+    if (commands.length > 0) return [{ commands, answer, forget }];
+    answer({ type: "refused", reason: "notAllowed" });
+    return [];
   }
 
   /** If the disk is slow, lots wait here and not in the log. Their senders give them up, and send more. */

@@ -5,6 +5,8 @@ import type { ClientCommand, StoreCommand } from "../store/types.ts";
 
 /** The events of a replicated store, in this order within one turn. */
 export type ReplicationListener = {
+  /** A command is about to go to the protocol here. False keeps it out of the order. */
+  mayLog?(command: ClientCommand): boolean;
   /** A command was applied; `isOk` tells whether it succeeded. */
   onApplied(index: number, command: StoreCommand, isOk: boolean): void;
   /** Another member's snapshot has replaced the store. Its commands are not reported. */

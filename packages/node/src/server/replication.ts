@@ -123,6 +123,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       linearize: () => this.linearize(),
       admits: (count) => !this.#isAccepting || this.#overload.admits(count),
       isUpkeep,
+      mayLog: (command) => listener.mayLog?.(command) ?? true,
     });
     const waits = { slowMs: setup.heartbeatMs / 2, lostMs: setup.electionMs / 2 };
     this.#reads = new LinearizableReads({ ...common, ...waits, hasLeader: () => this.#knownLeader() !== null });

@@ -1,11 +1,12 @@
 /** Two members may add one that has not started. After two such additions they would not be a quorum. */
 
-import { expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { protocols } from "../protocols/index.ts";
 import { membersOf } from "../store/index.ts";
+import type { StoreCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
 import { wholeMembers } from "./testing/members-rig.ts";
-import { C, founders, Rig } from "./testing/membership-rig.ts";
+import { C, founders, member, Rig } from "./testing/membership-rig.ts";
 import { nothing, put } from "./testing/replication-rig.ts";
 
 for (const protocol of protocols.values()) {
@@ -25,7 +26,14 @@ for (const protocol of protocols.values()) {
         const [written] = await Promise.all([leader.propose(put("key")).catch(nothing), trio.pass(7_100)]);
         expect([written?.ok, membersOf(leader.store).length]).toEqual([true, 3]);
       };
-      return { trio, leader, other, add, expectOneAdded };
+      /** As if `other` had asked for an addition. Returns its command. */
+      const allowed = async (): Promise<StoreCommand> => {
+        const answer = memberOf(leader).answer(trio.idOf(other), { type: "mayChange", change: { type: "addVoter" } });
+        await trio.pass(300);
+        expect(await answer).toEqual({ type: "yes" });
+        return { type: "memberAdd", member: member("00000000000000d1") };
+      };
+      return { trio, leader, other, add, allowed, expectOneAdded };
     }
 
     test(`a leader of ${runnable.name} allows no change while one that has timed out is in its log`, async () => {
@@ -52,6 +60,63 @@ for (const protocol of protocols.values()) {
       add(other, "http://e:2380");
       await trio.pass(3_000);
       await expectOneAdded();
+    });
+
+    describe(`with ${runnable.name}, a late change`, () => {
+      test("is carried out if it is still harmless", async () => {
+        const { trio, other, allowed, expectOneAdded } = await pair();
+        const late = await allowed();
+        await trio.pass(7_200);
+        other.propose(late).catch(nothing);
+        await expectOneAdded();
+      });
+
+      test("is left out if another has passed it, and the rest of its lot is not", async () => {
+        const { trio, leader, other, add, allowed, expectOneAdded } = await pair();
+        const late = await allowed();
+        await trio.pass(7_200);
+        add(leader, "http://e:2380");
+        await trio.pass(3_000);
+        const written = other.propose(put("beside"));
+        other.propose(late).catch(nothing);
+        await expectOneAdded();
+        expect([(await written).ok, other.awaitsVerdictOf(trio.idOf(leader))]).toEqual([true, false]);
+      });
+
+      test("that removes a member is refused if the quorum needs that one by now", async () => {
+        const { trio, leader, other, add, expectOneAdded } = await pair();
+        add(leader, "http://e:2380");
+        await trio.pass(3_000);
+        const command = { type: "memberRemove", id: trio.idOf(other) };
+        const verdict = leader.takeForwarded([{ origin: "other/1", number: 1, command }]);
+        await expectOneAdded();
+        expect(await verdict).toMatchObject({ type: "refused" });
+      });
+
+      test("does not get into the log together with the next one", async () => {
+        const { trio, other, allowed, expectOneAdded } = await pair();
+        const late = await allowed();
+        await trio.pass(7_200);
+        await allowed();
+        other.propose(late).catch(nothing);
+        other.propose({ type: "memberAdd", member: member("00000000000000e1") }).catch(nothing);
+        await expectOneAdded();
+      });
+
+      test("is left out if a leader in between has allowed another", async () => {
+        const { trio, leader, other, add, allowed, expectOneAdded } = await pair();
+        const late = await allowed();
+        leader.transferLeadership(trio.idOf(other));
+        await trio.pass(500);
+        add(other, "http://e:2380");
+        await trio.pass(2_500);
+        other.transferLeadership(trio.idOf(leader));
+        await trio.pass(2_500);
+        expect(leader.view.leader).toBe(trio.idOf(leader));
+        const refused = leader.propose(late, trio.idOf(leader)).catch((error: unknown) => error);
+        await expectOneAdded();
+        expect(await refused).toMatchObject({ fault: "notLeader" });
+      });
     });
   });
 }

@@ -79,6 +79,7 @@ export class Trio<S extends Signature> {
             count(-1);
             listeners[at]?.onApplied(index, command, isOk);
           },
+          mayLog: (command) => listeners[at]?.mayLog?.(command) ?? true,
           onRestored: () => listeners[at]?.onRestored?.(),
           onRefused: (refusal) => listeners[at]?.onRefused(refusal),
           onTurn: (view, hasNews) => listeners[at]?.onTurn(view, hasNews),
