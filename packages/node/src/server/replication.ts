@@ -51,6 +51,7 @@ import { Outbox } from "./outbox.ts";
 import { isUpkeep, Overload } from "./overload.ts";
 import { once, repeatedAnswerTo } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
+import { withOwnTime } from "./session-room.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
 import { RepeatedAnswers } from "./repeated-answers.ts";
 import { StateSaver } from "./state-saver.ts";
@@ -498,7 +499,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#requests = [];
     const isAccepting = this.#isAccepting;
     const commands = isAccepting && isWriting ? [] : this.#proposals.gather(isAccepting);
-    if (commands.length > 0) gathered.push({ type: "broadcast", commands });
+    if (commands.length > 0) gathered.push({ type: "broadcast", commands: commands.map(withOwnTime) });
     const read = this.#reads.gather();
     if (read !== null) gathered.push(replica.readOf({ type: "read", id: read, query: null }));
     return gathered;

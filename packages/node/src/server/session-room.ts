@@ -7,7 +7,8 @@
  */
 
 import type { Plain } from "@quorate/core";
-import type { SessionLimits } from "../store/types.ts";
+import type { ClientCommand, SessionLimits } from "../store/types.ts";
+import type { Addressed } from "./command-origin.ts";
 
 /** After this time without a request, a session may expire if another needs its space. */
 export const IDLE_MS: number = 5 * 60 * 1000;
@@ -53,6 +54,19 @@ export function withRoom(
   const left = (first: number): number => Math.max(0, first - expired);
   const bytesMax = limits?.bytesMax ?? room.bytesMax;
   return { room: { ...counted, bytesMax, quiet: left(counted.quiet), idle: left(counted.idle) }, expired };
+}
+
+/**
+ * A command with the time of the member that puts it into the order. With the times of their senders, each step from a clock that is
+ * behind to one that is ahead would look like time in which no session was used.
+ */
+export function withOwnTime(addressed: Addressed<ClientCommand>): Addressed<ClientCommand> {
+  const { command } = addressed;
+  if (command.type !== "sessionOpen") return addressed;
+  // Commands of earlier versions lack the field.
+  const limits = command.limits ?? null;
+  if (limits === null) return addressed;
+  return { ...addressed, command: { ...command, limits: { ...limits, now: Date.now() } } };
 }
 
 /** Members' clocks differ. A clock that is far behind the others restarts the count, and makes no session idle. */
