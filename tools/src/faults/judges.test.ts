@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { Seen } from "./client.ts";
-import { checkHistories, checkLaterReads, checkWatchers, residueOf } from "./judges.ts";
+import { checkHistories, checkLaterReads, checkWatchers, matchDeletions, residueOf } from "./judges.ts";
 import type { History, Told, Written } from "./judges.ts";
 import type { Action, Operation } from "./linearizability.ts";
 
@@ -33,6 +33,7 @@ describe("watchers", () => {
     ["lack a change", [told("m1", event("a", 2), event("b", 3))], "watch", "was told nothing"],
     ["receive another value", [told("m1", event("b", 2), event(null, 4))], "watch", "was told b"],
     ["receive a value that was never written", [told("m1", ...all, event("z", 5))], "watch", "z was never written"],
+    ["receive a deletion that no client sent", [told("m1", ...all, event(null, 5))], "watch", "no client deleted"],
     ["receive an event twice", [told("m1", ...all, event(null, 4))], "watch", "twice"],
     ["complain", [{ ...told("m1", ...all), complaints: ["it went back"] }], "watch", "it went back"],
     ["differ in number", [told("m1", ...all), told("m2", event("a", 2))], "agreement", "event 1 is"],
@@ -126,4 +127,34 @@ test("watchers must see a write without an answer if a client has read it", () =
 test("a write without an answer can't have a revision that was over before it began", () => {
   const late = history(operation(0, 1, put("a", 5)), operation(2, Infinity, put("b", null)));
   expect(checkHistories("linearizability", late, [event("b", 4), event("a", 5)]).violations).toHaveLength(1);
+});
+
+describe("a deletion without an answer", () => {
+  const open: Action = { type: "delete", revision: null, existed: null };
+
+  test("explains one event of its key, in its round or a later one", () => {
+    const written: Written = { changes: [], values: [], deletions: [KEY, "other"] };
+    expect(checkWatchers([told("m1", event(null, 2))], written)).toEqual([]);
+    expect(checkWatchers([told("m1", event(null, 2), event(null, 4))], written)).toHaveLength(1);
+    expect(matchDeletions([event(null, 2)], written).unseen).toEqual(["other"]);
+  });
+
+  test.each([KEY, `${KEY}/0`])("explains a missing key only if watchers saw it at %s", (key) => {
+    const lost = history(operation(0, Infinity, open), operation(1, 2, put("a", 3)), operation(3, 4, get(null, null)));
+    const check = (...seen: readonly Seen[]) =>
+      checkHistories(
+        "linearizability",
+        lost,
+        seen.map((of) => ({ ...of, key })),
+      ).violations;
+    expect(check(event("a", 3), event(null, 4))).toEqual([]);
+    expect(check(event("a", 3))).toHaveLength(1);
+    expect(check(event(null, 2), event("a", 3))).toHaveLength(1);
+  });
+
+  test("does not explain an event from before it began", () => {
+    const late = history(operation(0, 1, put("a", 2)), operation(2, 3, put("b", 4)), operation(4, Infinity, open));
+    const seen = [event("a", 2), event(null, 3), event("b", 4)];
+    expect(checkHistories("linearizability", late, seen).violations).toMatchObject([{ of: "watch" }]);
+  });
 });

@@ -32,7 +32,12 @@ export type Violation = { readonly of: Judge; readonly text: string };
 export type History = ReadonlyMap<string, readonly Operation[]>;
 
 /** The writes of clients: the acknowledged changes, and the values of all writes, answered or not. */
-export type Written = { readonly changes: readonly Seen[]; readonly values: readonly string[] };
+export type Written = {
+  readonly changes: readonly Seen[];
+  readonly values: readonly string[];
+  /** The key of each deletion that may have happened and is not among the changes. */
+  readonly deletions?: readonly string[];
+};
 
 /** The events that one member's watcher saw, and the faults that it noticed itself. */
 export type Told = { readonly name: string; readonly seen: readonly Seen[]; readonly complaints: readonly string[] };
@@ -52,8 +57,8 @@ export function checkHistories(
   seen: readonly Seen[],
   stepsMax: number = STEPS_MAX,
 ): Checked {
-  return checkEach(history, (operations) => {
-    const verdict = checkRegister(withWhatWasTold(operations, seen), stepsMax);
+  return checkEach(history, (operations, name) => {
+    const verdict = checkRegister(withWhatWasTold(name, operations, seen), stepsMax);
     const areEventsWrong = verdict.type === "violated" && checkRegister(operations, stepsMax).type === "ok";
     return { verdict, of: areEventsWrong ? "watch" : judge };
   });
@@ -69,12 +74,12 @@ export function checkLaterReads(judge: Judge, history: History): Checked {
 
 function checkEach(
   history: History,
-  check: (operations: readonly Operation[]) => { readonly verdict: Verdict; readonly of: Judge },
+  check: (operations: readonly Operation[], name: string) => { readonly verdict: Verdict; readonly of: Judge },
 ): Checked {
   const unknown: string[] = [];
   const violations: Violation[] = [];
   for (const [key, operations] of history) {
-    const { verdict, of } = check(operations);
+    const { verdict, of } = check(operations, key);
     if (verdict.type === "unknown") unknown.push(key);
     if (verdict.type !== "violated") continue;
     const lines = [...verdict.longest.slice(-5), ...verdict.stuckAt].map((operation) => `    ${textOf(operation)}`);
@@ -86,20 +91,37 @@ function checkEach(
   return { unknown, violations };
 }
 
-/** The operations, with unanswered puts only if a watcher saw them. These end with the first answer that has reached their revision. */
-function withWhatWasTold(operations: readonly Operation[], seen: readonly Seen[]): readonly Operation[] {
+/** The operations, with unanswered writes only if a watcher saw them. These end with the first answer that has reached their revision. */
+function withWhatWasTold(name: string, operations: readonly Operation[], seen: readonly Seen[]): readonly Operation[] {
   const revisions = new Map(seen.map(({ value, revision }) => [value, revision]));
+  const deletions = deletionsTold(name, operations, seen);
   return operations.flatMap((operation): readonly Operation[] => {
     const { action, call } = operation;
-    if (operation.end !== Infinity || action.type === "get" || action.type === "delete") return [operation];
-    const revision = revisions.get(action.value);
+    if (operation.end !== Infinity || action.type === "get") return [operation];
+    const revision = action.type === "delete" ? deletions.get(operation) : revisions.get(action.value);
     if (revision === undefined) return [];
     const later = operations.filter((other) => (other.action.revision ?? 0) >= revision);
     const reached = later.reduce((first, other) => Math.min(first, other.end), Infinity);
     const end = Math.max(call, reached);
+    if (action.type === "delete") return [{ ...operation, end, action: { ...action, existed: true, revision } }];
     if (action.type === "put") return [{ ...operation, end, action: { ...action, revision } }];
     return [{ ...operation, end, action: { ...action, succeeded: true, revision } }];
   });
+}
+
+/** The revisions of a register's unanswered deletions. These are all alike, so the earliest call gets the earliest event. */
+function deletionsTold(
+  name: string,
+  operations: readonly Operation[],
+  seen: readonly Seen[],
+): ReadonlyMap<Operation, number | undefined> {
+  const answered = new Set(
+    operations.flatMap(({ action }) => (action.type === "delete" && action.existed === true ? [action.revision] : [])),
+  );
+  const events = seen.filter(({ key, value }) => value === null && (key === name || key.startsWith(`${name}/`)));
+  const revisions = [...new Set(events.map(({ revision }) => revision))].filter((revision) => !answered.has(revision));
+  const open = operations.filter(({ action, end }) => action.type === "delete" && end === Infinity);
+  return new Map(open.toSorted((a, b) => a.call - b.call).map((operation, at) => [operation, revisions[at]]));
 }
 
 /** The operations, with unanswered puts only if their values were read, or lead to such a value by comparisons. */
@@ -119,7 +141,7 @@ function textOf({ client, call, end, action }: Operation): string {
   return `client ${client}, ${times}: ${JSON.stringify(action)}`;
 }
 
-/** Checks that all watchers saw the same, that no acknowledged change is missing, and that a client wrote every value. */
+/** Checks that all watchers saw the same, that no acknowledged change is missing, and that a client asked for every change. */
 export function checkWatchers(watchers: readonly Told[], written: Written): readonly Violation[] {
   const violations: Violation[] = watchers.flatMap(({ name, complaints }) =>
     complaints.map((text) => ({ of: "watch" as const, text: `the watcher of ${name}: ${text}` })),
@@ -132,7 +154,13 @@ export function checkWatchers(watchers: readonly Told[], written: Written): read
     const text = `the watchers of ${first.name} and ${other.name} differ: ${difference}`;
     violations.push({ of: "agreement", text });
   }
-  return [...violations, ...missing(first, written), ...unwritten(first, written), ...repeated(first)];
+  return [
+    ...violations,
+    ...missing(first, written),
+    ...unwritten(first, written),
+    ...undeleted(first, written),
+    ...repeated(first),
+  ];
 }
 
 /** No client changes a key twice in one revision. If all members repeat an event, their watchers still agree. */
@@ -164,6 +192,30 @@ function unwritten({ seen }: Told, { values }: Written): readonly Violation[] {
     if (value === null || written.has(value)) return [];
     return [{ of: "watch", text: `${value} was never written, but ${key} has it at revision ${revision}` }];
   });
+}
+
+function undeleted({ seen }: Told, written: Written): readonly Violation[] {
+  return matchDeletions(seen, written).invented.map(({ key, revision }) => ({
+    of: "watch",
+    text: `no client deleted ${key}, but it disappears at revision ${revision}`,
+  }));
+}
+
+/** The events that no deletion explains, and the keys of the deletions that have no event yet. */
+export function matchDeletions(
+  seen: readonly Seen[],
+  { changes, deletions = [] }: Written,
+): { readonly invented: readonly Seen[]; readonly unseen: readonly string[] } {
+  const acknowledged = new Set(changes.map(({ key, revision }) => `${revision} ${key}`));
+  const invented: Seen[] = [];
+  const unseen = [...deletions];
+  for (const event of seen) {
+    if (event.value !== null || acknowledged.has(`${event.revision} ${event.key}`)) continue;
+    const at = unseen.indexOf(event.key);
+    if (at === -1) invented.push(event);
+    else unseen.splice(at, 1);
+  }
+  return { invented, unseen };
 }
 
 /** The first place where two lists of events differ, or null. */

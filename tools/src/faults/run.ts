@@ -14,7 +14,7 @@ import { Cluster } from "./cluster.ts";
 import { checkDurability } from "./durability.ts";
 import { equipmentFor } from "./equipment.ts";
 import { inflict } from "./faults.ts";
-import { checkWatchers } from "./judges.ts";
+import { checkWatchers, matchDeletions } from "./judges.ts";
 import type { Judge, Violation, Written } from "./judges.ts";
 import { LITTLE_MEMORY } from "./little-memory.ts";
 import type { Memory } from "./little-memory.ts";
@@ -135,6 +135,8 @@ class Run {
   readonly #faults: Fault[] = [];
   readonly #unknown: string[] = [];
   readonly #end: number;
+  /** The keys of unanswered deletions that may still happen in a later round. */
+  #deletions: readonly string[] = [];
   #rounds = 0;
   #checkedRounds = 0;
   #watched = 0;
@@ -297,7 +299,9 @@ class Run {
     const all: Written = {
       changes: written.flatMap(({ changes }) => changes),
       values: [MARK, ...written.flatMap(({ values }) => values)],
+      deletions: [...this.#deletions, ...written.flatMap(({ deletions = [] }) => deletions)],
     };
+    this.#deletions = matchDeletions(this.#timeline.events, all).unseen;
     this.#violations.push(...checkWatchers(told, all));
     for (const { workload } of this.#workloads) this.#take(workload.judge());
     this.#watched += told.reduce((sum, { seen }) => sum + seen.length, 0);

@@ -85,6 +85,9 @@ export class Registers implements Workload {
       values: operations.flatMap(({ action }) =>
         action.type === "put" || (action.type === "cas" && action.succeeded !== false) ? [action.value] : [],
       ),
+      deletions: operations.flatMap(({ register, action }) =>
+        action.type === "delete" && action.existed === null ? register.keys : [],
+      ),
     };
   }
 

@@ -81,7 +81,7 @@ export class ManyKeys implements Workload {
   }
 
   written(): Written {
-    return { changes: [], values: this.#writer.values };
+    return { changes: [], values: this.#writer.values, deletions: this.#writer.deletions };
   }
 
   judge(): Verdict {

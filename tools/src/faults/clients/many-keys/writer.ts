@@ -35,6 +35,11 @@ export class Writer {
     return this.#counts;
   }
 
+  /** The watched key that each end of a lease has deleted. */
+  get deletions(): readonly string[] {
+    return this.#done.filter(({ type }) => type === "endLease").map(() => LEASE_KEY);
+  }
+
   /** `prefix` is that of the round's watched keys. */
   beginRound(prefix: string): void {
     this.#countKey = `${prefix}count`;
