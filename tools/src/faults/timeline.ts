@@ -7,13 +7,14 @@ import type { Seen, Version } from "./client.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Told } from "./judges.ts";
 import type { Random } from "./random.ts";
-import { wait } from "./stage.ts";
-import { Watcher } from "./watcher.ts";
+import { eventually, wait } from "./stage.ts";
+import { PREFIX, Watcher } from "./watcher.ts";
 
 /** The keys at a revision. */
 export type Content = ReadonlyMap<string, Version>;
 
 export class Timeline {
+  readonly #cluster: Cluster;
   readonly #watchers: readonly Watcher[];
   /** The changes of the round that is being checked. */
   #events: readonly Seen[] = [];
@@ -23,6 +24,7 @@ export class Timeline {
   #compacted = 0;
 
   constructor(cluster: Cluster) {
+    this.#cluster = cluster;
     this.#watchers = cluster.names.map((name, place) => new Watcher(name, () => cluster.endpoint(cluster.at(place))));
   }
 
@@ -61,6 +63,19 @@ export class Timeline {
   async settle(revision: number, ms: number): Promise<void> {
     const end = performance.now() + ms;
     while (this.settled < revision && performance.now() < end) await wait(50);
+  }
+
+  /** As `settle`, for all changes so far. It writes a watched key, so no round may follow. */
+  async catchUp(ms: number): Promise<void> {
+    const cluster = this.#cluster;
+    const mark = (): Promise<number> => cluster.ask(cluster.at(0), (client) => client.put(`${PREFIX}last`, "last"));
+    await this.settle(await eventually(mark), ms);
+  }
+
+  /** A key at the end of the last checked round, and after each later change. */
+  statesOf(key: string): readonly Seen[] {
+    const later = (this.#watchers[0]?.seen ?? []).filter((event) => event.key === key);
+    return [this.#before.get(key) ?? { key, value: null, revision: 0 }, ...later];
   }
 
   /** Begins the check of a round. */

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { EtcdClient } from "../client.ts";
+import type { EtcdClient, Seen, Version } from "../client.ts";
 import type { Site } from "./client-kind.ts";
 import { Connections } from "./connections.ts";
 import { Registers } from "./registers.ts";
@@ -36,4 +36,35 @@ test.each([
   );
   await registers.work("load/", stop.signal);
   expect(registers.written().values).toEqual(values);
+});
+
+test.each([
+  ["is reported if watchers saw no deletion", false, 1],
+  ["is right if watchers see the deletion in the end", true, 0],
+])("after a deletion without an answer, a key that the last reads miss %s", async (_, isSeen, count) => {
+  const stop = new AbortController();
+  const found: Version[] = [{ key: "load/0", value: "load/0 1", revision: 2 }];
+  const events: Seen[] = [...found];
+  const client = {
+    put: () => Promise.resolve(2),
+    delete: () => (stop.abort(), Promise.reject(new Error("no answer"))),
+    range: () => Promise.resolve(found),
+  } as unknown as EtcdClient;
+  for (const method of ["any", "to"] as const) {
+    const connected = vi.spyOn(Connections.prototype, method).mockReturnValue(client);
+    onTestFinished(() => connected.mockRestore());
+  }
+  const putThenDelete = [1, 100];
+  const random = { integer: () => putThenDelete.shift(), pick: ([first]: readonly unknown[]) => first };
+  const catchUp = () => Promise.resolve(isSeen && events.push({ key: "load/0", value: null, revision: 3 }));
+  const registers = new Registers(
+    { cluster: { names: ["m1"] }, random, timeline: { events, statesOf: () => events, catchUp } } as unknown as Site,
+    { judge: "atomicity", shapes: [{ width: 1, sizes: null }], clients: 1, restMs: 0, comparing: 0, areKept: true },
+  );
+  await registers.work("load/", stop.signal);
+  await registers.conclude();
+  expect(registers.judge().violations).toEqual([]);
+  found.pop();
+  expect((await registers.finish()).violations).toHaveLength(count);
+  expect(registers.written().deletions).toEqual(["load/0"]);
 });

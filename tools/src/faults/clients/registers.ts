@@ -104,7 +104,21 @@ export class Registers implements Workload {
   async finish(): Promise<Verdict> {
     this.#begin(this.#kept);
     await this.#readAll();
-    return this.#withDivided(checkLaterReads(this.#options.judge, this.#history));
+    if (this.#unseenReads().length > 0) await this.#site.timeline.catchUp(READ_MS);
+    const { judge } = this.#options;
+    const { violations, unknown } = checkLaterReads(judge, this.#history);
+    return this.#withDivided({ violations: [...violations, ...violationsOf(judge, this.#unseenReads())], unknown });
+  }
+
+  /** Last reads that disagree with the watchers. Without this check, any unanswered deletion would explain the loss of its key. */
+  #unseenReads(): readonly string[] {
+    return this.#registers.flatMap(({ name, keys: [key = name] }) =>
+      (this.#history.get(name) ?? []).flatMap(({ action }) => {
+        if (action.type !== "get") return [];
+        if (this.#site.timeline.statesOf(key).some(({ value }) => value === action.value)) return [];
+        return [`${name}: a last read found ${action.value ?? "nothing"}, but the watchers saw no such change`];
+      }),
+    );
   }
 
   #withDivided({ violations, unknown }: Verdict): Verdict {
