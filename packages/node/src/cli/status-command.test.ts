@@ -1,0 +1,47 @@
+import { expect, onTestFinished, test } from "vitest";
+import type { Connection } from "./client.ts";
+import { failoverCommand } from "./failover-command.ts";
+import { moveLeaderCommand } from "./member-command.ts";
+import { findMembers } from "./status-command.ts";
+import { startStub } from "./testing/stub-cluster.ts";
+
+function to(...endpoints: readonly string[]): Connection {
+  const files = { caFile: null, certFile: null, keyFile: null, skipVerification: false };
+  return { endpoints, ...files, dialMs: 60_000, commandMs: 60_000 };
+}
+
+/** One of a (1) and b (2), which leads. Both advertise `shared`, by default this one's address, as if all advertised localhost. */
+async function memberOf(id: string, cluster = "1", shared?: string): Promise<string> {
+  const header = { cluster_id: cluster, member_id: id };
+  const stub = await startStub({
+    MemberList: (): object => {
+      const clientURLs = [`http://${shared ?? stub.endpoint}`];
+      return { header, members: ["a", "b"].map((name, at) => ({ ID: `${at + 1}`, name, clientURLs })) };
+    },
+    Status: () => ({ header, leader: "2" }),
+    MoveLeader: () => ({}),
+  });
+  onTestFinished(() => stub.stop());
+  return stub.endpoint;
+}
+
+test("the answer of another member is not shown as a member's status", async () => {
+  expect(await findMembers(to(await memberOf("2")))).toMatchObject([
+    { status: null, problem: expect.stringContaining("0000000000000002 answers at") },
+    { problem: null },
+  ]);
+});
+
+test("such a member is found among the endpoints", async () => {
+  const [a, b] = [await memberOf("1"), await memberOf("2")];
+  expect(await findMembers(to(b, a))).toMatchObject([{ endpoint: a, problem: null }, { problem: null }]);
+});
+
+test("the leader of another cluster is not taken for this one's", async () => {
+  const a = await memberOf("1", "1", await memberOf("2", "9"));
+  await expect(moveLeaderCommand(to(a), "a")).rejects.toThrow("None of the reachable members is the leader");
+});
+
+test("a leader does not count as lost because another member answers at its URL", async () => {
+  await expect(failoverCommand(to(await memberOf("1")), false)).rejects.toThrow("still follows 0000000000000002");
+});
