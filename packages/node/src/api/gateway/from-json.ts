@@ -79,6 +79,9 @@ function valueOf({ name, value }: Field, json: unknown, depth: number): unknown 
     case "uint64":
     case "int32":
     case "uint32": {
+      // Long integers that consist only of digits are strings by now.
+      if (typeof json === "number" && Math.abs(json) > Number.MAX_SAFE_INTEGER)
+        throw invalid(`${name} is too large for a number with a point or an exponent: write all its digits`);
       const isNumber = typeof json === "number" || typeof json === "string";
       const integer = isNumber && /^-?\d{1,20}$/.test(String(json)) ? int64Of(String(json), value.type) : null;
       if (integer === null) throw mismatch(name, json, `an integer of the type ${value.type}`);

@@ -159,3 +159,12 @@ test("objects are found however their bytes arrive", () => {
     }),
   );
 });
+
+test("a number with a point or an exponent is refused if it may have lost digits", () => {
+  const shape = shapeOf("etcdserverpb.LeaseRevokeRequest");
+  const read = (id: string): string => jsonOf(shape, [bytesOfJson(shape, `{"ID":${id}}`)]);
+  for (const id of ["9007199254740993.0", "-9007199254740993.0", "7.587869753477112345e18"])
+    expect(() => read(id)).toThrow("ID is too large for a number with a point or an exponent");
+  expect(read("9007199254740991.0")).toBe('{"ID":"9007199254740991"}');
+  expect(read("1e3")).toBe('{"ID":"1000"}');
+});
