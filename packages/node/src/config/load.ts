@@ -8,6 +8,7 @@ import type { FlagValues } from "./flag-values.ts";
 import { FLAG_NAMES, FLAGS, variableOf } from "./flags.ts";
 import type { FlagName } from "./flags.ts";
 import type { Given } from "./given.ts";
+import { lostFlags, lostOrigins } from "./lost-settings.ts";
 import type { NodeOptions } from "./options.ts";
 import { optionsOf } from "./resolve.ts";
 import { didYouMean } from "@quorate/core/words";
@@ -63,6 +64,9 @@ export function loadOptions(sources: Sources): { readonly options: NodeOptions; 
     ...(file.warnings ?? []),
     // Usually from a shell's variable that is not set.
     ...(isDirEmpty ? [`--data-dir is empty, so the data are in ${resolved.dataDir}.`] : []),
+    ...(sources.configFile === "" ? ["--config-file is empty, so no file is read."] : []),
+    ...lostFlags(sources.flags),
+    ...lostOrigins(values.cors, label("cors")),
     ...unknownVariables(sources.environment),
     ...etcdVariables(sources.environment, given, path),
     ...etcdOnlyVariables(sources.environment),
