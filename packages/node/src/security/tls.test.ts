@@ -158,3 +158,13 @@ test.each(["TLSv1.2", "TLSv1.3"] as const)(
     expect(await resume(options)).toMatchObject({ isResumed: true });
   },
 );
+
+test.for(["allowedCommonName", "allowedHostname"])(
+  "%s gives a warning if no certificate is asked for",
+  async (name) => {
+    expect(await load(setUp(), { [name]: "a", trustedCaFile: null })).toEqual([
+      expect.stringContaining("The allowed name a can't be checked"),
+    ]);
+    expect(await load(setUp(), { [name]: "a" })).toEqual([]);
+  },
+);

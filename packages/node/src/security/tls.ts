@@ -145,6 +145,11 @@ export function identityOf(
     allowedHostname,
     isSelfSigned: false,
   };
+  const allowed = allowedCommonName ?? allowedHostname;
+  if (allowed !== null && !tls.clientCertAuth)
+    warn(
+      `The allowed name ${allowed} can't be checked, since the connecting side is not asked for a certificate: give a trusted CA.`,
+    );
   try {
     createSecureContext(contextOf(tls));
   } catch (error) {
