@@ -9,3 +9,9 @@ test("the new member asks its clients for certificates if the operator has shown
   expect(printed("operator.crt")).toContain(" --cert-file ... --key-file ... --trusted-ca-file ...\n");
   expect(printed(null)).toContain(" --cert-file ... --key-file ...\n");
 });
+
+test("another member with the same name is listed by its id, since a repeated name means one member", () => {
+  expect(howToStart("same", added, [{ ...old, name: "same" }, added], { certFile: null })).toContain(
+    "--initial-cluster a=https://a:2380,same=https://b:2380 ",
+  );
+});

@@ -13,6 +13,8 @@ export function howToStart(
 ): string {
   // The cluster does not know the new member's name yet, nor those of others that have not started. These are not needed.
   const cluster = members
+    // A repeated name would mean one member with several URLs.
+    .map((other) => (other.name === name ? { ...other, name: other.ID } : other))
     .map((other) => (other.ID === ID ? { ...other, name } : other))
     .filter((other) => other.name !== "")
     .flatMap((other) => other.peerURLs.map((url) => `${other.name}=${url}`));

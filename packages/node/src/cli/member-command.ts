@@ -1,5 +1,6 @@
 /** `quorate member ...` and `quorate move-leader`. */
 
+import { FLAGS } from "../config/flags.ts";
 import { readUrl } from "../config/urls.ts";
 import { ElsewhereError, withAnyMember, withMember } from "./client.ts";
 import type { Connection, MemberClient } from "./client.ts";
@@ -43,6 +44,7 @@ export async function memberAddCommand(
   peerUrls: string,
   isLearner: boolean,
 ): Promise<ExitCode> {
+  demandName(name);
   const urls = readUrls(peerUrls);
   const { header, member, members } = await withAnyMember(connection, async (client) => {
     try {
@@ -169,6 +171,13 @@ function memberCalled(word: string, members: readonly MemberRow[]): MemberRow {
 
 function labelOf({ ID, name }: MemberRow): string {
   return name === "" ? ID : `${name} (${ID})`;
+}
+
+/** A new voter counts for the quorum at once, so it must be able to start. */
+function demandName(name: string): void {
+  const [issue] = FLAGS.name.schema.safeParse(name).error?.issues ?? [];
+  if (issue !== undefined)
+    throw new UserError(EXIT.usage, `The new member is called "${name}": that has to be ${issue.message}.`);
 }
 
 function readUrls(text: string): readonly string[] {
