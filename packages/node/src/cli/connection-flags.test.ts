@@ -23,3 +23,7 @@ test("an empty variable counts as unset, unlike an empty flag", () => {
   vi.stubEnv("QUORATE_CACERT", "ca.pem");
   expect(read().caFile).toBe("ca.pem");
 });
+
+test("a scheme in capitals is read in lower case, which decides on TLS", () => {
+  expect(endpointsOf("HTTPS://A:1,Http://b:1,HTTP:1")).toEqual(["https://A:1", "http://b:1", "HTTP:1"]);
+});

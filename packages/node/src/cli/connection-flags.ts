@@ -43,6 +43,7 @@ export function connectionOf(command: Command): Connection {
   const endpoints = read.endpoints
     .split(",")
     .map((endpoint) => endpoint.trim().replace(/\/$/, ""))
+    .map((endpoint) => endpoint.replace(/^https?:\/\//i, (scheme) => scheme.toLowerCase()))
     .filter((endpoint) => endpoint !== "");
   const wrong = endpoints.find((endpoint) => !isEndpoint(endpoint));
   if (wrong !== undefined || endpoints.length === 0) {
