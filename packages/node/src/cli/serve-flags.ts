@@ -46,7 +46,7 @@ export function serveWords(command: Command, argumentCount = 0): ServeWords {
   return {
     flags,
     configFile: typeof file === "string" ? file : null,
-    problems: strangers(command.args.slice(argumentCount)),
+    problems: strangers(command.args, argumentCount),
   };
 }
 
@@ -61,10 +61,11 @@ function attributeOf(name: FlagName): string {
 }
 
 /** Unknown flags, or else surplus words. */
-function strangers(words: readonly string[]): readonly string[] {
+function strangers(words: readonly string[], argumentCount: number): readonly string[] {
+  if (words.length <= argumentCount) return [];
   const flags = words.filter((word) => /^-./.test(word));
   if (flags.length > 0) return flags.map(strangeFlag);
-  return words.map((word) => `"${word}" belongs to no flag.`);
+  return words.slice(argumentCount).map((word) => `"${word}" belongs to no flag.`);
 }
 
 function strangeFlag(word: string): string {
