@@ -16,7 +16,7 @@ function parsed(json: string): unknown {
   try {
     const value: unknown = JSON.parse(json);
     // Only valid JSON has been read so far, which keeps the search for tokens short.
-    return LONG_INTEGER.test(json) ? JSON.parse(withExactNumbers(json)) : value;
+    return LONG_NUMBER.test(json) ? JSON.parse(withExactNumbers(json)) : value;
   } catch (error) {
     throw invalid(errorText(error));
   }
@@ -25,13 +25,23 @@ function parsed(json: string): unknown {
 /** How much of a wrong value an error shows. */
 const SHOWN_LENGTH = 100;
 
-const LONG_INTEGER = /[:[,\s]-?\d{16}/;
+const LONG_NUMBER = /[:[,\s]-?[\d.]{16}/;
 /** Strings and numbers. */
 const TOKENS = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** Puts integers in quotes that would otherwise lose digits, such as ids. */
 function withExactNumbers(json: string): string {
-  return json.replaceAll(TOKENS, (token) => (/^-?\d{16,}$/.test(token) ? `"${token}"` : token));
+  return json.replaceAll(TOKENS, (token) => (Math.abs(Number(token)) >= 1e15 ? `"${inDigits(token)}"` : token));
+}
+
+/** A large number without its point and exponent. One that is not whole, or is beyond 64 bits, stays as it is. */
+function inDigits(token: string): string {
+  if (Math.abs(Number(token)) > 2 ** 64) return token;
+  const [mantissa = "", exponent = "0"] = token.split(/e/i);
+  const [whole = "", fraction = ""] = mantissa.split(".");
+  const point = whole.length + Number(exponent);
+  const digits = (whole + fraction).padEnd(point, "0");
+  return /[1-9]/.test(digits.slice(point)) ? token : digits.slice(0, point).replace(/^(-?)0+/, "$1");
 }
 
 function messageOf(shape: Shape, json: unknown, depth: number): object {
@@ -79,9 +89,6 @@ function valueOf({ name, value }: Field, json: unknown, depth: number): unknown 
     case "uint64":
     case "int32":
     case "uint32": {
-      // Long integers that consist only of digits are strings by now.
-      if (typeof json === "number" && Math.abs(json) > Number.MAX_SAFE_INTEGER)
-        throw invalid(`${name} is too large for a number with a point or an exponent: write all its digits`);
       const isNumber = typeof json === "number" || typeof json === "string";
       const integer = isNumber && /^-?\d{1,20}$/.test(String(json)) ? int64Of(String(json), value.type) : null;
       if (integer === null) throw mismatch(name, json, `an integer of the type ${value.type}`);

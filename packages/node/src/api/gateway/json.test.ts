@@ -160,11 +160,27 @@ test("objects are found however their bytes arrive", () => {
   );
 });
 
-test("a number with a point or an exponent is refused if it may have lost digits", () => {
+function idOf(number: string): string {
   const shape = shapeOf("etcdserverpb.LeaseRevokeRequest");
-  const read = (id: string): string => jsonOf(shape, [bytesOfJson(shape, `{"ID":${id}}`)]);
-  for (const id of ["9007199254740993.0", "-9007199254740993.0", "7.587869753477112345e18"])
-    expect(() => read(id)).toThrow("ID is too large for a number with a point or an exponent");
-  expect(read("9007199254740991.0")).toBe('{"ID":"9007199254740991"}');
-  expect(read("1e3")).toBe('{"ID":"1000"}');
+  return JSON.parse(jsonOf(shape, [bytesOfJson(shape, `{"ID":${number}}`)])).ID;
+}
+
+test.each([
+  ["9007199254740993.0", "9007199254740993"],
+  ["-9007199254740993.0", "-9007199254740993"],
+  ["7.587869753477112345e18", "7587869753477112345"],
+  ["7.58786975347711234E+18", "7587869753477112340"],
+  ["-0.000009007199254740993e21", "-9007199254740993"],
+  ["900719925474099300e-2", "9007199254740993"],
+  ["1e18", "1000000000000000000"],
+  ["1e3", "1000"],
+])("the number %s keeps all its digits", (number, id) => {
+  expect(idOf(number)).toBe(id);
 });
+
+test.each(["9007199254740993.5", "9.223372036854775808e18", "1.000000000000000e9999999999"])(
+  "%s is not an id",
+  (number) => {
+    expect(() => idOf(number)).toThrow("ID has to be an integer of the type int64");
+  },
+);
