@@ -93,29 +93,21 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
       throw mismatch(all, `${why}: their specs, their --grep or their number of parts differ.`);
     }
   }
-  // A file without a hash is of an earlier version, or of sources that could not be bundled. Neither is true of one with a hash.
-  const changed = others.find(({ sources }) => sources !== first.sources);
+  const [one, ...more] = all.filter(({ sources }) => sources !== undefined);
+  const changed = more.find(({ sources }) => sources !== one?.sources);
   if (changed !== undefined) {
-    const why = `${changed.file} and ${first.file} are of different sources`;
+    const why = `${changed.file} and ${one?.file} are of different sources`;
     throw mismatch(all, `${why}: run one of these parts again.`);
   }
   const results = withoutRepeats(all.flatMap((part) => part.results)).filter(
     ({ index }) => index >= 0 && index < first.size,
   );
-  const stale = staleText(all);
-  if (stale !== null) {
-    // Failures may still be read while they are being fixed.
-    const isGood = results.length === first.size && [...results, ...faults].every((one) => one.exitCode === EXIT.ok);
-    if (isGood)
-      throw new UserError(EXIT.load, `${stale} Run the parts again, or merge in a folder without the sources.`);
-    console.note(`quorate-check: warning: ${stale}`);
-  }
   for (const { report } of [...results, ...faults]) console.report(report);
   for (const whole of joinTables(results.flatMap((result) => result.table ?? []))) {
     console.report("");
     reportMatrix(console, whole);
   }
-  for (const text of mixedFlags(loaded)) console.note(`quorate-check: warning: ${text}`);
+  for (const text of [...mixedFlags(loaded), ...staleParts(all)]) console.note(`quorate-check: warning: ${text}`);
   const codes = results.map((result) => result.exitCode);
   const outcomes = results.flatMap((result) => result.outcome ?? []);
   const cases = [...withMissing(outcomes, first.size), ...faults.flatMap((fault) => fault.outcome ?? [])];
@@ -143,16 +135,17 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   return code;
 }
 
-/** Names a source that is different here; null if there is none. The parts have the same code, so it is enough if one is current. */
-function staleText(parts: readonly (ShardResults & { readonly file: string })[]): string | null {
-  let text: string | null = null;
-  for (const { file, files } of parts) {
-    if (files === undefined) continue;
-    const changed = changedFile(files);
-    if (changed === null) return null;
-    text ??= `${file} is of another version of ${changed}.`;
-  }
-  return text;
+/** Warnings of results that may be left from an earlier run. They are not refused, since old results may be merged on purpose. */
+function staleParts(parts: readonly (ShardResults & { readonly file: string })[]): readonly string[] {
+  const unhashed = parts.filter(({ sources }) => sources === undefined);
+  const warnings =
+    unhashed.length === parts.length
+      ? []
+      : unhashed.map(({ file }) => `${file} has no hash of its sources, so they may differ from those of the others.`);
+  const changes = parts.flatMap(({ files }) => (files === undefined ? [] : [changedFile(files)]));
+  // The parts have the same code, so it is enough if one is current.
+  if (changes.length === 0 || changes.includes(null)) return warnings;
+  return [...warnings, `${changes[0]} has changed since these results were made. Run the parts again.`];
 }
 
 /** The error for parts that don't fit together. A spec that only some could load changes their work and their sources. */
