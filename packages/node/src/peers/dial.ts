@@ -2,7 +2,7 @@
 
 import { connect as connectPlain } from "node:net";
 import type { Socket } from "node:net";
-import { connect as connectTls, TLSSocket } from "node:tls";
+import { connect as connectTls } from "node:tls";
 import { hostOf, nameFault } from "../security/names.ts";
 import { clientOptions } from "../security/tls.ts";
 import type { TlsIdentity } from "../security/tls.ts";
@@ -88,9 +88,7 @@ export function dial(options: DialOptions): Dialled {
       else end(new PeerError("notIntroduced", fault));
     } else if (frame.type === "refuse") {
       const refusal = readRefusal(frame.body);
-      // Without the required TLS, the refusal could come from any machine.
-      const isMeant = options.tls === null || socket instanceof TLSSocket;
-      if (refusal.code === "removed" && isMeant) options.onRemoved(refusal.removal);
+      if (refusal.code === "removed") options.onRemoved(refusal.removal);
       end(new PeerError(refusal.code, `turned away: ${refusal.reason}`));
     } else if (frame.type === "accept") {
       onAccept(readFeatures(frame.body));
@@ -120,7 +118,7 @@ export function dial(options: DialOptions): Dialled {
   socket.on("close", () => {
     end(new PeerError(isOpen ? "closed" : "unreachable", "the other side closed the connection"));
   });
-  socket.on(options.tls !== null && url.startsWith("https:") ? "secureConnect" : "connect", () => {
+  socket.on(options.tls === null ? "connect" : "secureConnect", () => {
     if (isEnded) return;
     const fault = nameFault(socket, options.tls);
     if (fault === null) socket.write(Buffer.concat([PREFACE, frameOf("hello", hello)]));
@@ -147,7 +145,14 @@ function introductionFault({ hello, introduction }: DialOptions, { type, body }:
 function connect(url: string, tls: TlsIdentity | null): Socket {
   const { protocol, port } = parse(url);
   const host = hostOf(url);
-  if (protocol === "http:") return connectPlain({ host, port: Number(port === "" ? 80 : port) });
+  if (protocol === "http:") {
+    if (tls === null) return connectPlain({ host, port: Number(port === "" ? 80 : port) });
+    // Whoever listens there would get the log without showing a certificate.
+    throw new PeerError(
+      "unreachable",
+      "the address is not encrypted, but this member uses TLS for peers: give that peer an https URL",
+    );
+  }
   if (tls === null) {
     throw new PeerError("unreachable", `${url} requires TLS, but this member has no certificate for peers`);
   }

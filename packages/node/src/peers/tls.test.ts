@@ -130,7 +130,7 @@ test("a listener without the required TLS can't report that a member was removed
   const url = await openImpostor((socket) => socket.end(), word);
   const [a, plain] = [await openMember("a", { tls: good, onRemoved }), await openMember("a", { onRemoved })];
   for (const { peers } of [a, plain]) peers.setPeer(nodeId("b"), [url]);
-  await expect(a.peers.ask(nodeId("b"), 1, SOON_MS)).rejects.toMatchObject({ code: "removed" });
+  await expect(a.peers.ask(nodeId("b"), 1, SOON_MS)).rejects.toMatchObject({ code: "unreachable" });
   expect(told).toEqual([]);
   await expect(plain.peers.ask(nodeId("b"), 1, SOON_MS)).rejects.toMatchObject({ code: "removed" });
   expect(new Set(told)).toEqual(new Set(["b"]));
@@ -222,6 +222,22 @@ test("without a certificate, a member can't connect to an https address", async 
   const [a, b] = [await openMember("a"), await openMember("b", { tls: good })];
   acquaint(a, b);
   await expect(a.peers.ask(b.id, 1, SOON_MS)).rejects.toThrow("requires TLS, but this member has no certificate");
+});
+
+test("with a certificate, a member sends nothing to an http address", async () => {
+  const [a, b] = [await openMember("a", { tls: good }), await openMember("b")];
+  acquaint(a, b);
+  a.peers.send(b.id, "secret");
+  await expectRefusal(a, b, "unreachable", "is not encrypted, but this member uses TLS", null);
+});
+
+test.each([true, false])("of an http and an https address, the one that fits is used (TLS: %s)", async (hasTls) => {
+  const options = hasTls ? { tls: good } : {};
+  const [a, b] = [await openMember("a", options), await openMember("b", options)];
+  b.peers.setPeer(a.id, [a.url]);
+  a.peers.setPeer(b.id, [b.url.replace(/^\w+/, hasTls ? "http" : "https"), b.url]);
+  await until(() => isConnected(a, b));
+  expect(await a.peers.ask(b.id, 1, SOON_MS)).toStrictEqual({ from: "a", question: 1 });
 });
 
 test("a client that never finishes the handshake is disconnected", async () => {
