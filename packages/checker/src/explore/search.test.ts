@@ -167,10 +167,12 @@ test("findings stay if the time ends a larger search before it has found them ag
       ),
   });
   const views: SearchView[] = [];
-  await search({ title: "far", spec: far, parameters: {} }, { statesMax: 1e6, millisecondsMax: 100 }, (view) => {
+  // The limit also stops a turn by the real clock.
+  const hourMs = 3_600_000;
+  await search({ title: "far", spec: far, parameters: {} }, { statesMax: 1e6, millisecondsMax: hourMs }, (view) => {
     if (view.findings.length === 0) return;
     views.push(view);
-    stepMs = 1_000;
+    stepMs = 2 * hourMs;
   });
   expect(views.map(({ isRunning }) => isRunning)).toEqual([true, false]);
   expect(views[1]?.distinct).toBe(10_000);
