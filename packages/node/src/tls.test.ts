@@ -1,4 +1,4 @@
-/** Whole nodes use renewed certificates while they run. */
+/** Whole nodes get TLS, or renewed certificates, while their cluster runs. */
 
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -61,4 +61,22 @@ test("a cluster changes to another CA, one file after the other, without losing 
   await cluster.run(away);
   await cluster.node(away).member.linearize();
   expect(cluster.node(away).member.leader).not.toBeNull();
+});
+
+test("peers go from http to https one at a time, although each then misses the moves of others", async () => {
+  const ca = await makeCa();
+  const { cert, key } = await makePair({ ca });
+  const folder = folderWith({ "cert.pem": cert, "key.pem": key, "ca.pem": ca.cert });
+  folders.push(folder);
+  cluster = await LocalCluster.start(3);
+  for (const name of cluster.names) await cluster.write(name, name, "plain");
+  for (const name of ["m1", "m2", "m3"]) {
+    const peerUrls = cluster.optionsOf(name).advertisePeerUrls.map((url) => url.replace("http", "https"));
+    const move = { type: "memberUpdate", id: cluster.node(name).member.memberId, peerUrls } as const;
+    // m2 is always in the larger group.
+    await cluster.eventually(`${name} has moved`, async () => (await cluster.node("m2").member.propose(move)).ok);
+    await cluster.stop(name);
+    await cluster.run(name, { peerTls: filesIn(folder), listenPeerUrls: peerUrls, advertisePeerUrls: peerUrls });
+  }
+  for (const name of cluster.names) await cluster.write(name, name, "encrypted");
 });
