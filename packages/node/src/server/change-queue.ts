@@ -58,11 +58,14 @@ export class ChangeQueue {
    */
   mayLog(change: MembershipChange, id: MemberId, judge: () => ChangeAnswer): boolean {
     const allowed = this.#allowed;
-    if (allowed !== null && !allowed.isApplied && allowed.term === this.#options.term()) {
+    const isAwaited = allowed !== null && !allowed.isApplied;
+    if (isAwaited && allowed.term === this.#options.term()) {
       if (!isSame(allowed.change, change) || (allowed.usedFor ?? id) !== id) return false;
       this.#allowed = { ...allowed, usedFor: id };
       return true;
     }
+    // A caller that asks again must not wait for its own permission of an earlier term.
+    if (isAwaited) this.#release();
     if (judge().type !== "yes") return false;
     this.#allow(change, id);
     return true;

@@ -62,6 +62,18 @@ for (const protocol of protocols.values()) {
       await expectOneAdded();
     });
 
+    test(`a leader of ${runnable.name} carries out a change that has waited for a failed handover`, async () => {
+      const { trio, memberOf } = wholeMembers(runnable);
+      onTestFinished(() => trio.stop());
+      const [leader, , away] = await trio.led();
+      await trio.pass(500);
+      trio.cutOff = away;
+      leader.transferLeadership(trio.idOf(away));
+      trio.clock.alarm(trio.clock.now() + 1_100, () => trio.heal());
+      const [added] = await Promise.all([memberOf(leader).addMember(["http://d:2380"], false), trio.pass(7_100)]);
+      expect(added.ok).toBe(true);
+    });
+
     describe(`with ${runnable.name}, a late change`, () => {
       test("is carried out if it is still harmless", async () => {
         const { trio, other, allowed, expectOneAdded } = await pair();
