@@ -37,6 +37,20 @@ test("such a member is found among the endpoints", async () => {
   expect(await findMembers(to(b, a))).toMatchObject([{ endpoint: a, problem: null }, { problem: null }]);
 });
 
+test("an endpoint is preferred to a shared URL, where a load balancer may choose another member next time", async () => {
+  const balancer = await memberOf("2");
+  const [a, b] = [await memberOf("1", "1", balancer), await memberOf("2", "1", balancer)];
+  expect(await findMembers(to(a, b))).toMatchObject([{ endpoint: a }, { endpoint: b }]);
+});
+
+test("if a shared URL gives no status, members are found among the endpoints, and the others may still run", async () => {
+  const silent = await startStub({});
+  onTestFinished(() => silent.stop());
+  const a = await memberOf("1", "1", silent.endpoint);
+  expect(await findMembers(to(a))).toMatchObject([{ endpoint: a, problem: null }, { status: null }]);
+  await expect(failoverCommand(to(a), false)).rejects.toThrow("still follows 0000000000000002");
+});
+
 test("the leader of another cluster is not taken for this one's", async () => {
   const a = await memberOf("1", "1", await memberOf("2", "9"));
   await expect(moveLeaderCommand(to(a), "a")).rejects.toThrow("None of the reachable members is the leader");

@@ -41,7 +41,10 @@ async function findCluster(
   const { header, members } = await withAnyMember(connection, listMembers);
   const clusterId = header.cluster_id;
   if (members.some(({ clientURLs }) => clientURLs.length > 0))
-    return { clusterId, found: await Promise.all(members.map((member) => ask(member, clusterId, connection))) };
+    return {
+      clusterId,
+      found: await Promise.all(members.map((member) => ask(member, members, clusterId, connection))),
+    };
   // Members announce their URLs through the log, so a restored cluster has none before its first leader.
   const answers = (await askEndpoints(connection)).filter(({ status }) => status.header.cluster_id === clusterId);
   const found = members.map((member): Found => {
@@ -61,24 +64,26 @@ export async function askEndpoints(connection: Connection): Promise<readonly Ans
   return answers.flatMap(({ endpoint, status }) => (status === null ? [] : [{ endpoint, status }]));
 }
 
-async function ask(member: MemberRow, clusterId: string, connection: Connection): Promise<Found> {
+async function ask(
+  member: MemberRow,
+  members: readonly MemberRow[],
+  clusterId: string,
+  connection: Connection,
+): Promise<Found> {
   const [endpoint] = member.clientURLs;
   if (endpoint === undefined) return { endpoint: "", member, status: null, problem: "it has not started yet" };
   const isOwn = ({ header }: StatusRow): boolean => header.member_id === member.ID && header.cluster_id === clusterId;
   const answer = await askAt(endpoint, connection);
-  if (answer.status === null || isOwn(answer.status)) return { ...answer, member };
-  // Members may share a URL, such as localhost or that of a load balancer.
-  const own = (await askEndpoints(connection)).find(({ status }) => isOwn(status));
+  // Such as localhost, or a load balancer, which may choose another member for the next request.
+  const isShared = members.some((other) => other !== member && other.clientURLs.includes(endpoint));
+  if (!isShared && (answer.status === null || isOwn(answer.status))) return { ...answer, member };
+  const own = [...(await askEndpoints(connection)), answer].find(({ status }) => status !== null && isOwn(status));
   if (own !== undefined) return { ...own, member, problem: null };
-  const { header } = answer.status;
-  const other = header.cluster_id === clusterId ? header.member_id : "another cluster";
+  const header = answer.status?.header;
+  const other = header?.cluster_id === clusterId ? header.member_id : "another cluster";
+  const problem = answer.problem ?? `${other} answers at ${endpoint}: add this member to --endpoints`;
   // Its address counts as unknown, since it may well run.
-  return {
-    endpoint: "",
-    member,
-    status: null,
-    problem: `${other} answers at ${endpoint}: add this member to --endpoints`,
-  };
+  return { endpoint: "", member, status: null, problem };
 }
 
 async function askAt(endpoint: string, connection: Connection): Promise<Omit<Found, "member">> {
