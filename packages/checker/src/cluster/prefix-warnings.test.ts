@@ -32,3 +32,7 @@ test("there is no warning of a property that holds in the prefix, or that the se
   for (const options of [without("other"), { always: { p: () => false } }])
     expect(warningsOf(await run(after(options)))).toEqual([]);
 });
+
+test("the test of the prefix can be left out", async () => {
+  expect(warningsOf(await run(after(without("hello")), { noticesMissingFields: false }))).toEqual([]);
+});

@@ -48,3 +48,12 @@ test("toHold warns of a model without properties", async () => {
   const empty = model({ n: value(0) }, { actions: () => ({}), deadlock: "allowed" });
   expect(await warningsOf(() => toHold(empty))).toEqual(["the model has no properties."]);
 });
+
+test("toSurvive warns of a property that breaks within the prefix", async () => {
+  const subject = scriptedCluster(
+    { bob: { start: [send("bob", "a")] } },
+    { eventually: {}, prefix: [{ lose: "all" }], always: { quiet: (s) => s.messages.length === 0 } },
+  );
+  const warnings = await warningsOf(() => toSurvive(subject, { property: "quiet", kind: "always", steps: [] }));
+  expect(warnings).toEqual([expect.stringContaining("does not hold before prefix[0]")]);
+});

@@ -9,6 +9,7 @@ import { FakeClock } from "../shell/fake-clock.ts";
 import { ChangeJudge } from "./change-judge.ts";
 import type { MemberOptions } from "./member-options.ts";
 import type { MembershipChange } from "./member-words.ts";
+import { member as listed } from "./testing/membership-rig.ts";
 import { put, setup } from "./testing/replication-rig.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
@@ -62,6 +63,31 @@ test.for([
   void judge.judge({ type: "remove", id: third }).then((answer) => answers.push(answer.type, clock.now() - begun));
   for (await turn(); answers.length === 0; await turn()) clock.advance(10);
   expect(answers).toEqual([type, ms]);
+});
+
+test("while a needed follower is behind, only changes that can't harm the quorum go to the log unasked", () => {
+  const [self, node] = [nodeId("a"), nodeId("b")];
+  const voters = [self, node];
+  const view = { leader: self, term: 1, commitIndex: 9, lastIndex: 9, voters, learners: [], isSettled: true };
+  let match = 8;
+  const judge = new ChangeJudge({
+    ...judging(self, [node], new FakeClock()),
+    replication: () => ({
+      view,
+      committedMembers: [],
+      hasUncommittedChange: false,
+      followers: () => [{ node, match, isActive: true }],
+    }),
+  });
+  const mayAdd = (isLearner: boolean): boolean =>
+    judge.mayLog({ type: "memberAdd", member: { ...listed("c"), isLearner } });
+  expect([mayAdd(false), mayAdd(true), judge.mayLog({ type: "memberRemove", id: "unknown" })]).toEqual([
+    false,
+    true,
+    true,
+  ]);
+  match = 9;
+  expect(mayAdd(false)).toBe(true);
 });
 
 for (const protocol of protocols.values()) {

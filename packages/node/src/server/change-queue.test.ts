@@ -100,3 +100,15 @@ test("a change waits for the addition of a voter, and not of a learner", async (
   await settled();
   expect(told).toEqual([["a", "yes"]]);
 });
+
+test("a late removal after an applied one is judged, and does not shorten the wait of the next", async () => {
+  await remove("a");
+  queue.onApplied({ type: "memberRemove", id: "a" });
+  await remove("c");
+  for (const answer of [no, yes]) {
+    expect(queue.mayLog({ type: "remove", id: "b" }, "b", () => answer)).toBe(answer === yes);
+    clock.advance(200);
+    await settled();
+    expect(told).toEqual([["a", "yes"]]);
+  }
+});

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { raftRunnable } from "../protocols/raft.ts";
 import type { StoreResult } from "../store/types.ts";
-import { IDLE_MS } from "./session-room.ts";
+import { IDLE_MS, withOwnTime } from "./session-room.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
 test("a new session does not expire because the members' clocks differ", async () => {
@@ -16,4 +16,9 @@ test("a new session does not expire because the members' clocks differ", async (
     results.push(await opened);
   }
   expect(results).toMatchObject([{ ok: true }, { error: "tooManySessions" }, { error: "tooManySessions" }]);
+});
+
+test("a command without limits gets no time, since that alone would be invalid", () => {
+  const command = { type: "sessionOpen", nonce: "0123456789abcdef", limits: null } as const;
+  expect(withOwnTime({ origin: "a", number: 1, command }).command).toEqual(command);
 });
