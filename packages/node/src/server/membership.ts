@@ -268,6 +268,8 @@ export class Membership {
   ): Promise<MembershipResult> {
     if (change === null) return await carryOut(null);
     for (;;) {
+      // With some protocols, followers have no leader for a moment after the previous change.
+      await this.#waiters.untilLed(this.#options.electionMs);
       const { leader } = this.#options.replication().view;
       await this.#demand(change);
       try {

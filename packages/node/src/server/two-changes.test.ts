@@ -62,6 +62,41 @@ for (const protocol of protocols.values()) {
       await expectOneAdded();
     });
 
+    const places = [0, 1, 2] as const;
+    const replacements = places.flatMap((removed) => {
+      const others = places.filter((place) => place !== removed);
+      return others.flatMap((first) => others.map((second) => ({ removed, first, second })));
+    });
+    test.each(replacements)(
+      `with ${runnable.name}, an addition at $second may follow the removal of $removed at $first`,
+      async ({ removed, first, second }) => {
+        const { trio, memberOf } = wholeMembers(runnable);
+        onTestFinished(() => trio.stop());
+        const all = await trio.led();
+        await trio.pass(500);
+        const adding = memberOf(all[first])
+          .removeMember(trio.idOf(all[removed]))
+          .then(() => memberOf(all[second]).addMember(["http://d:2380"], false));
+        const [added] = await Promise.all([adding, trio.pass(7_100)]);
+        expect(added.ok).toBe(true);
+      },
+    );
+
+    test(`a member of ${runnable.name} that stays without a leader refuses an addition before its client gives up`, async () => {
+      const { trio, memberOf } = wholeMembers(runnable);
+      onTestFinished(() => trio.stop());
+      const [, alone] = await trio.led();
+      await trio.pass(500);
+      trio.cutOff = alone;
+      await trio.pass(5_000);
+      let refusal: unknown = null;
+      memberOf(alone)
+        .addMember(["http://d:2380"], false)
+        .catch((error: unknown) => (refusal = error));
+      await trio.pass(2_000);
+      expect(refusal).toMatchObject({ fault: "noLeader" });
+    });
+
     test(`a leader of ${runnable.name} carries out a change that has waited for a failed handover`, async () => {
       const { trio, memberOf } = wholeMembers(runnable);
       onTestFinished(() => trio.stop());

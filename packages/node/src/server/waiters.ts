@@ -36,6 +36,15 @@ export class Waiters {
     });
   }
 
+  /** @throws MemberError (by rejection) `noLeader` if none is known in time */
+  async untilLed(timeoutMs: number): Promise<void> {
+    try {
+      await this.until(({ leader }) => leader !== null, false, timeoutMs);
+    } catch (error) {
+      throw error instanceof MemberError && error.fault === "timeout" ? new MemberError("noLeader") : error;
+    }
+  }
+
   /** Answers those whose condition holds now. */
   answer(view: ProtocolView): void {
     for (const waiter of this.#all) if (waiter.isDone(view)) this.#finish(waiter, null);

@@ -1,9 +1,11 @@
-/** A `Trio` with a whole member around each store. Members can't ask each other, so tests call the leader. */
+/** A `Trio` with a whole member around each store. They only answer each other whether the members may change. */
 
 import type { Signature } from "@quorate/core";
 import type { PeerStatus } from "../../peers/index.ts";
 import type { Runnable } from "../../protocols/index.ts";
 import { Member } from "../member.ts";
+import type { Question } from "../member-words.ts";
+import { RemovedError } from "../removed.ts";
 import type { ReplicatedStore } from "../replication.ts";
 import { member as listed } from "./membership-rig.ts";
 import { QUIET_LISTENER } from "./quiet-listener.ts";
@@ -28,7 +30,11 @@ export function wholeMembers<S extends Signature>(
       token: "token",
       version: "0.0.0",
       peers: {
-        ask: () => new Promise(nothing),
+        ask: async (to, question) => {
+          const asked = [...members.values()].find(({ memberId }) => memberId === to);
+          if (asked === undefined || (question as Question).type !== "mayChange") return await new Promise(nothing);
+          return await asked.answer(self, question);
+        },
         hadFeature: () => true,
         setPeer: nothing,
         removePeer: nothing,
@@ -59,7 +65,7 @@ export function wholeMembers<S extends Signature>(
         onStrange: nothing,
         onSetback: nothing,
       },
-      onFailure: (error) => QUIET_LISTENER.onFailure(error),
+      onFailure: (error) => (error instanceof RemovedError ? store.stop() : QUIET_LISTENER.onFailure(error)),
     });
     members.set(store, member);
     return listener;
