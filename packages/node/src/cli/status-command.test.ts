@@ -1,8 +1,8 @@
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Connection } from "./client.ts";
 import { failoverCommand } from "./failover-command.ts";
 import { moveLeaderCommand } from "./member-command.ts";
-import { findMembers } from "./status-command.ts";
+import { findMembers, statusCommand } from "./status-command.ts";
 import { startStub } from "./testing/stub-cluster.ts";
 
 function to(...endpoints: readonly string[]): Connection {
@@ -30,6 +30,17 @@ test("the answer of another member is not shown as a member's status", async () 
     { status: null, problem: expect.stringContaining("0000000000000002 answers at") },
     { problem: null },
   ]);
+});
+
+test("such a member is shown with the URL that it advertises", async () => {
+  const b = await memberOf("2");
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  await statusCommand(to(b), true);
+  expect(JSON.parse(String(write.mock.lastCall?.[0]))[0]).toMatchObject({
+    endpoint: `http://${b}`,
+    isReachable: false,
+  });
 });
 
 test("such a member is found among the endpoints", async () => {

@@ -12,6 +12,7 @@ import { readableSize, table } from "./table.ts";
 
 /** A member with its status, or the reason why there is none. */
 export type Found = {
+  /** Empty if the member's own address is unknown. */
   readonly endpoint: string;
   readonly member: MemberRow;
   readonly status: StatusRow | null;
@@ -115,10 +116,14 @@ const TITLES = [
   "ERRORS",
 ];
 
+function shownEndpoint({ endpoint, member }: Found): string {
+  return endpoint === "" ? (member.clientURLs[0] ?? "") : endpoint;
+}
+
 function tableOf(found: readonly Found[]): string {
   const rows = found.map((one) => {
-    const { member, endpoint, status, problem } = one;
-    const head = [member.name, endpoint.replace(/^https?:\/\//, ""), member.ID];
+    const { member, status, problem } = one;
+    const head = [member.name, shownEndpoint(one).replace(/^https?:\/\//, ""), member.ID];
     const learner = String(member.isLearner);
     if (status === null) return [...head, "", "", "", learner, "", "", "", problem ?? ""];
     const { version, dbSize, raftTerm, raftIndex, raftAppliedIndex, errors } = status;
@@ -129,8 +134,8 @@ function tableOf(found: readonly Found[]): string {
 }
 
 function toJson(found: Found): object {
-  const { member, endpoint, status, problem } = found;
-  const who = { endpoint, id: member.ID, name: member.name, isLearner: member.isLearner };
+  const { member, status, problem } = found;
+  const who = { endpoint: shownEndpoint(found), id: member.ID, name: member.name, isLearner: member.isLearner };
   if (status === null) return { ...who, isReachable: false, errors: [problem] };
   const { version, dbSize, dbSizeInUse, raftTerm, raftIndex, raftAppliedIndex, leader, errors } = status;
   return {
