@@ -36,3 +36,14 @@ test("there is no warning of a property that holds in the prefix, or that the se
 test("the test of the prefix can be left out", async () => {
   expect(warningsOf(await run(after(without("hello")), { noticesMissingFields: false }))).toEqual([]);
 });
+
+test("a search that was stopped takes no more time for the prefix", async () => {
+  const result = await run(after({ ...without("hello"), faults: { crashRecovery: 2 } }), { statesMax: 1 });
+  expect([result.limit, warningsOf(result)]).toEqual(["max-states", []]);
+});
+
+test("a simulation that ends before its first run only warns of a wrong prefix", async () => {
+  const wrong = after({ ...without("other"), prefix: [{ node: "bob", timeout: "go" }] });
+  const { warnings } = await simulate(wrong, { runsMax: 1 }, undefined, AbortSignal.abort());
+  expect(warnings).toEqual([expect.stringContaining("the prefix can't be played")]);
+});

@@ -27,9 +27,9 @@ export function prefixWarnings(subject: Cluster | Model, results: readonly Prope
     const work = (): void => findFaults(new ClusterSystem(subject, new Hasher(0, false), [], false), faults);
     if (!returnsWithin(CALL_MILLISECONDS_MAX, work)) faults.set("a property", "takes too long in the prefix");
   } catch (error) {
-    // A violation in an initial state ends the search before it plays the prefix with other disks.
+    // Ctrl-C can end a simulation before it has played the prefix.
     if (!(error instanceof SpecError || error instanceof SubjectError)) throw error;
-    faults.set("the prefix", "fails with some disks");
+    faults.set("the prefix", "can't be played");
   }
   for (const result of results) if (result.verdict === "violated") faults.delete(`${optionOf(result)}.${result.name}`);
   return Array.from(faults, ([name, fault]) => `${name} ${fault}. The verdict is only about runs after the prefix.`);
