@@ -104,12 +104,13 @@ export const FAN_OUT_CASES: readonly FanOutCase[] = [
   },
 ];
 
-/** Each case with both kinds of servers. Each gets a new member. */
+/** Each case with both kinds of servers. Each gets a new member. Resolves with whether all cases were carried out. */
 export async function runFanOut(
   cases: readonly FanOutCase[],
   kinds: readonly Kind[],
   directoryOf: (kind: Kind) => string,
-): Promise<void> {
+): Promise<boolean> {
+  let isWhole = true;
   process.stdout.write(`${HEAD}\n`);
   for (const { name, prepare } of cases) {
     for (const kind of kinds) {
@@ -118,11 +119,14 @@ export async function runFanOut(
       const receivers = new Receivers(servers.endpoints[0] ?? "");
       try {
         const act = await prepare(servers.endpoints, receivers);
-        process.stdout.write(`${lineOf(kind, name, await observed(servers, 0, 0, act))}\n`);
+        const seen = await observed(servers, 0, 0, act);
+        process.stdout.write(`${lineOf(kind, name, seen)}\n`);
+        isWhole &&= seen.error === null;
       } finally {
         receivers.close();
         await servers.close();
       }
     }
   }
+  return isWhole;
 }

@@ -23,3 +23,13 @@ test("a job without a result is an error", async () => {
   const running = runJobs({ keys: 100, valueBytes: 1 }, [{ kind: "etcd", names: ["dance"], run }], () => "");
   await expect(running).rejects.toThrow('"etcd: dance" gave no result.');
 });
+
+test.each([null, "no space"])("the result says whether a job had an error: %s", async (error) => {
+  const seen = { seconds: 1, processorSeconds: 1, pauseMs: null, turnMs: null, memory: null, stolenPercent: 0 };
+  const run = async function* () {
+    yield { ...seen, error };
+    yield { ...seen, error: null };
+  };
+  const running = runJobs({ keys: 100, valueBytes: 1 }, [{ kind: "etcd", names: ["put", "read"], run }], () => "");
+  expect(await running).toBe(error === null);
+});

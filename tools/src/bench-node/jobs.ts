@@ -111,11 +111,13 @@ export function jobsWith(text: string, kinds: readonly Kind[]): readonly Chosen[
   );
 }
 
+/** Resolves with whether all jobs were carried out. */
 export async function runJobs(
   data: Data,
   chosen: readonly Chosen[],
   directoryOf: (kind: Kind) => string,
-): Promise<void> {
+): Promise<boolean> {
+  let isWhole = true;
   const print = (line: string): void => {
     process.stdout.write(`${line}\n`);
   };
@@ -128,10 +130,12 @@ export async function runJobs(
       const result = await results.next();
       if (result.done === true) throw new Error(`"${labelOf(kind, name)}" gave no result.`);
       print(lineOf(kind, name, result.value));
+      isWhole &&= result.value.error === null;
     }
     // Stops the servers.
     await results.return();
   }
+  return isWhole;
 }
 
 async function* alone(kind: Kind, newDirectory: () => string, data: Data): Results {

@@ -128,8 +128,7 @@ if (spawnSync("etcd", ["--version"]).error !== undefined) fail("There is no etcd
 if (values["fan-out"]) {
   const cases = FAN_OUT_CASES.filter(({ name }) => name.includes(values.only));
   if (cases.length === 0) fail(`No case has "${values.only}" in its name.`);
-  await runFanOut(cases, ["quorate", "etcd"], folderOf);
-  process.exit(0);
+  process.exit((await runFanOut(cases, ["quorate", "etcd"], folderOf)) ? 0 : 1);
 }
 if (values.jobs) {
   const data = {
@@ -139,8 +138,7 @@ if (values.jobs) {
   };
   const chosen = jobsWith(values.only, ["quorate", "etcd"]);
   if (chosen.length === 0) fail(`No job has "${values.only}" in its name.`);
-  await runJobs(data, chosen, folderOf);
-  process.exit(0);
+  process.exit((await runJobs(data, chosen, folderOf)) ? 0 : 1);
 }
 
 const times = { measured: seconds, warm: wholeFrom(0, "warm", values.warm) };
