@@ -106,7 +106,13 @@ class Member {
   async data(revision = "0"): Promise<unknown> {
     const all = { key: Buffer.from([0]), range_end: Buffer.from([0]), revision, serializable: true };
     const answer = await this.#call("KV", "Range", all);
-    return answer === null ? null : { kvs: Reflect.get(answer, "kvs"), count: Reflect.get(answer, "count") };
+    if (answer === null) return null;
+    // Vitest takes seconds to compare large buffers.
+    const kvs = Reflect.get(answer, "kvs") as readonly { readonly value: Buffer }[];
+    return {
+      kvs: kvs.map((kv) => ({ ...kv, value: kv.value.toString("latin1") })),
+      count: Reflect.get(answer, "count"),
+    };
   }
 
   async status(): Promise<z.infer<typeof status> | null> {
