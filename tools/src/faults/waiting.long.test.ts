@@ -1,11 +1,12 @@
 /** Runs over members with bugs, beside those of `faults.long.test.ts`. */
 
-import { expect, test } from "vitest";
+import { test } from "vitest";
 import { WAITING_RUNS } from "./testing/bug-runs.ts";
 import { areFindable, seed, seekAll } from "./testing/short-run.ts";
 
 for (const names of WAITING_RUNS) {
-  test(`members with bugs are found out: ${names.join(", ")}`, async ({ skip }) => {
+  const title = `members with bugs are found out: ${names.join(", ")}`;
+  test(title, { concurrent: true }, async ({ skip, expect }) => {
     skip(!areFindable(names));
     expect(await seekAll(names), `seed ${seed}`).toEqual([]);
   });
