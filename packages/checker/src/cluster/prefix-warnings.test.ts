@@ -28,7 +28,7 @@ test.each<[string, ScriptedOptions]>([
   expect((await simulate(after(options), { runsMax: 1 })).warnings).toEqual(warningsOf(result));
 });
 
-test("there is no warning of a property that holds in the prefix, or that the search finds violated", async () => {
+test("a property gives no warning if it holds in the prefix, or if the search finds it violated", async () => {
   for (const options of [without("other"), { always: { p: () => false } }])
     expect(warningsOf(await run(after(options)))).toEqual([]);
 });

@@ -77,7 +77,7 @@ export class ChangeJudge {
       return command.member.isLearner || this.#mayLog({ type: "addVoter" }, command.member.id);
     if (command.type !== "memberRemove") return true;
     const { id } = command;
-    // The store answers that there is no such member.
+    // The store refuses to remove an unknown member.
     if (!this.#options.replication().committedMembers.some((member) => member.id === id)) return true;
     return this.#mayLog({ type: "remove", id }, id);
   }
