@@ -1,4 +1,4 @@
-/** Files with several certificates. OpenSSL stops at the first damaged one without an error, so they are split here. */
+/** Files with several certificates or revocation lists. OpenSSL stops at the first damaged one without an error, so they are split here. */
 
 import { X509Certificate } from "node:crypto";
 
@@ -8,6 +8,7 @@ const LABEL = "(?:TRUSTED |X509 )?CERTIFICATE-----";
 const BEGIN = String.raw`(?<=^[ \t\uFEFF]*|-----END [A-Z0-9 ]+-----)-----BEGIN `;
 /** A certificate, with its rest as the group if it is whole; or a first line that is cut off. */
 const BLOCK = new RegExp(`${BEGIN}(?:${LABEL}([^-]+-----END ${LABEL})?|[A-Z0-9 ]*-{0,4}$)`, "gm");
+const LIST_BEGIN = new RegExp(`${BEGIN}X509 CRL-----`, "gm");
 
 /** The text of each certificate, or null for an incomplete one. Comments and other kinds of blocks are left out. */
 export function blocksOf(pem: string): readonly (string | null)[] {
@@ -22,6 +23,12 @@ export function certificatesIn(pem: string): readonly X509Certificate[] {
 /** The `ca` option of TLS. */
 export function trustedOf(pem: string): string[] {
   return blocksOf(pem).filter((block) => block !== null);
+}
+
+/** The `crl` option of TLS, where only the first list of each text counts. TLS refuses a text without a whole one. */
+export function revocationListsOf(pem: string): string[] {
+  const [, ...starts] = Array.from(pem.matchAll(LIST_BEGIN), ({ index }) => index);
+  return [0, ...starts].map((start, at) => pem.slice(start, starts[at]));
 }
 
 export function hasSigned(ca: X509Certificate, certificate: X509Certificate): boolean {

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { createServer } from "node:tls";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { faultOf, filesIn, folderWith, makeCa, makePair, resume, tlsOf } from "./fixture.ts";
+import { revocationsOf } from "./testing/revocations.ts";
 import { loadTls, serverOptions, TlsError } from "./tls.ts";
 import type { TlsFiles } from "./tls.ts";
 
@@ -111,6 +112,22 @@ test("the error for an invalid revocation list names the file", async () => {
 
 const second = await makeCa("Second CA");
 const half = second.cert.slice(0, 300);
+
+test("each revocation list of a file counts", async () => {
+  const [valid, revoked] = [await makePair({ ca: second }), await makePair({ ca: second })];
+  const lists = `${await revocationsOf(ca, [])}\n${await revocationsOf(second, [revoked])}`;
+  const folder = setUp({ "ca.pem": `${ca.cert}\n${second.cert}`, "crl.pem": lists });
+  const tls = await loadTls(filesIn(folder, { crlFile: join(folder, "crl.pem") }), new Date(), () => undefined);
+  expect(await faultOf(tls, tlsOf(pair, ca))).toBeNull();
+  expect(await faultOf(tls, tlsOf(valid, ca))).toBeNull();
+  expect(await faultOf(tls, tlsOf(revoked, ca))).toContain("was revoked");
+});
+
+test("a file that ends within its second revocation list is refused", async () => {
+  const list = await revocationsOf(ca, []);
+  const folder = setUp({ "crl.pem": `${list}\n${list.slice(0, 100)}` });
+  await expect(load(folder, { crlFile: join(folder, "crl.pem") })).rejects.toThrow("crl.pem");
+});
 
 test.each([
   ["ends within a certificate", `${ca.cert}\n${half}`, 2],

@@ -9,7 +9,7 @@ import { readFile, stat } from "node:fs/promises";
 import { createSecureContext, DEFAULT_MIN_VERSION } from "node:tls";
 import type { ConnectionOptions, TlsOptions as NodeTlsOptions } from "node:tls";
 import { errorText } from "@quorate/core/words";
-import { blocksOf, subjectOf, trustedOf } from "./bundle.ts";
+import { blocksOf, revocationListsOf, subjectOf, trustedOf } from "./bundle.ts";
 import { cipherListFault } from "./ciphers.ts";
 import { readPipe } from "./pipe.ts";
 
@@ -228,7 +228,7 @@ function contextOf({ cert, key, ca, crl }: TlsIdentity): ContextOptions {
     cert,
     key,
     ...(ca === null ? {} : { ca: trustedOf(ca) }),
-    ...(crl === null ? {} : { crl: [crl] }),
+    ...(crl === null ? {} : { crl: revocationListsOf(crl) }),
     // Node's flags can raise it, but not lower it.
     minVersion: DEFAULT_MIN_VERSION === "TLSv1.3" ? "TLSv1.3" : "TLSv1.2",
   };
