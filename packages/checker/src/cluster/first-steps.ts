@@ -28,7 +28,7 @@ export class FirstSteps {
   readonly #beforeStart: readonly number[];
   /** The current step, for errors. */
   #place = "prefix";
-  #onState: (when: string) => void = () => {};
+  #onState: (when: string, isStep?: boolean) => void = () => {};
 
   /** @param locals those before the start, with the disks */
   constructor(system: ClusterSystem, locals: readonly number[], histories: number) {
@@ -39,15 +39,16 @@ export class FirstSteps {
   }
 
   /**
-   * @param onState called before the first step of the prefix, and after each of its events
+   * @param onState called before the first step of the prefix, and after each of its events. `isStep` tells whether a search
+   * would have a transition to that state
    * @throws SubjectError if a step of the prefix can't happen
    */
-  play(onState?: (when: string) => void): void {
+  play(onState?: (when: string, isStep: boolean) => void): void {
     const { prefix = [] } = this.#system.options;
     for (const node of this.locals.keys()) this.#happen(node, { type: "start", isFirst: true });
     if (prefix.length === 0) return;
-    this.#onState = (when) => onState?.(when + this.#disksText());
-    this.#onState("before prefix[0]");
+    this.#onState = (when, isStep = true) => onState?.(when + this.#disksText(), isStep);
+    this.#onState("before prefix[0]", false);
     this.#flush();
     for (const [index, step] of prefix.entries()) {
       this.#place = `prefix[${index}]`;
@@ -158,7 +159,7 @@ export class FirstSteps {
 
   #apply(node: number, outcome: number): void {
     if (outcome > NOTHING_HAPPENS) this.#change(node, outcome);
-    this.#onState(`in ${this.#place}`);
+    this.#onState(`in ${this.#place}`, outcome > NOTHING_HAPPENS || this.#system.options.network?.consumes === true);
   }
 
   #change(node: number, outcome: number): void {

@@ -6,8 +6,8 @@ import { FirstSteps } from "./first-steps.ts";
 import { fingerprintOf } from "./last-state-sink.ts";
 import type { ClusterSystem } from "./system.ts";
 
-/** Gets each state of a prefix, with words for its place. */
-type PrefixListener = (state: KeptState, when: string) => void;
+/** Gets each state of a prefix, with words for its place, and whether a search would have a transition to it. */
+type PrefixListener = (state: KeptState, when: string, isStep: boolean) => void;
 
 /** Each combination of disks, as the nodes' local states before their start. */
 export function diskChoices(system: ClusterSystem): readonly (readonly number[])[] {
@@ -46,7 +46,7 @@ export function initialState(
   slots[system.conditionsAt] = system.conditions.initial;
 
   const run = new FirstSteps(system, locals, histories.idOf(slots, historyAt));
-  run.play(onState && ((when) => onState(stateOf(system, run, slots.slice(), isSet), when)));
+  run.play(onState && ((when, isStep) => onState(stateOf(system, run, slots.slice(), isSet), when, isStep)));
   return stateOf(system, run, slots, isSet);
 }
 

@@ -33,6 +33,22 @@ test("a property gives no warning if it holds in the prefix, or if the search fi
     expect(warningsOf(await run(after(options)))).toEqual([]);
 });
 
+test.each([
+  [false, []],
+  [true, [expect.stringContaining("step.p does not hold in prefix[0]")]],
+])("an ignored delivery is a step only if the network consumes it: %s", async (consumes, warnings) => {
+  const ignoring = scriptedCluster(
+    { ann: { start: [send("bob", "hello")] }, bob: {} },
+    {
+      eventually: {},
+      network: { order: "none", consumes },
+      prefix: [{ deliver: "all" }],
+      step: { p: (a, b) => a.messages.length <= b.messages.length },
+    },
+  );
+  expect(warningsOf(await run(ignoring))).toEqual(warnings);
+});
+
 test("the test of the prefix can be left out", async () => {
   expect(warningsOf(await run(after(without("hello")), { noticesMissingFields: false }))).toEqual([]);
 });

@@ -39,10 +39,9 @@ export function prefixWarnings(subject: Cluster | Model, results: readonly Prope
 function findFaults(system: ClusterSystem, faults: Map<string, string>): void {
   const { always, step, nodeStep } = system;
   for (const locals of diskChoices(system)) {
-    let isFirst = true;
-    initialState(system, locals, system.isSet, (state, when) => {
+    initialState(system, locals, system.isSet, (state, when, isStep) => {
       move(system.to, state);
-      for (const [option, predicates] of Object.entries(isFirst ? { always } : { always, step, nodeSteps: nodeStep })) {
+      for (const [option, predicates] of Object.entries(isStep ? { always, step, nodeSteps: nodeStep } : { always })) {
         for (const predicate of predicates) {
           const name = `${option}.${predicate.name}`;
           const fault = faults.has(name) ? null : faultOf(predicate);
@@ -50,7 +49,6 @@ function findFaults(system: ClusterSystem, faults: Map<string, string>): void {
         }
       }
       enter(system, state);
-      isFirst = false;
     });
   }
 }
