@@ -3,6 +3,8 @@ import type { Model } from "../model/model.ts";
 import { model, value } from "../model/model.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
+import { greeters } from "../testing/greeting.ts";
+import type { Options } from "../testing/greeting.ts";
 import { replay } from "./replay.ts";
 import type { ReplayResult } from "./replay.ts";
 import type { Trace } from "./trace.ts";
@@ -56,6 +58,19 @@ test("a deadlock is none any more once a quiescent property describes how runs e
   const ending: Model = { ...rest, options: { ...options, quiescent: { ends: () => true } } };
   expect((await run(ending)).verdict).toBe("holds");
   expect(replay(systemOf(ending), trace, property).verdict).toBe("holds");
+});
+
+test("a run that stops at a timer's budget is not a wrong end", async () => {
+  const insisting = (options: Options) =>
+    greeters({ insists: true }, { timeouts: 1, deadlock: "forbidden", quiescent: {}, ...options });
+  const broken = (await run(insisting({}))).properties.find(({ verdict }) => verdict === "violated");
+  const ending = insisting({ quiescent: { never: () => false } });
+  expect((await run(ending)).properties).toContainEqual(
+    expect.objectContaining({ name: "never", verdict: "unreached" }),
+  );
+  const claim = { property: "deadlock", kind: "deadlock" };
+  expect(broken?.kind).toBe("deadlock");
+  expect(replay(systemOf(ending), broken?.trace ?? [], claim).verdict).toBe("holds");
 });
 
 test.each<readonly [string, Changes, number, string]>([
