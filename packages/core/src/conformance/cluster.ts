@@ -221,18 +221,20 @@ export class Cluster<S extends Signature> {
     memory: State<S>,
     effects: readonly Effect<S>[],
   ): Persisted<S> | null {
+    // Not with a spread of `node`, which is slow on Node 20.
+    const { id, config, disk, starts } = node;
     const { durable } = memory;
     const isNew = durable !== before.durable;
     const timers = effects.reduce(timersAfter<S>, before.timers);
     if (this.#persistence === "synchronous" || (before.unwritten.length === 0 && !isNew)) {
-      const settled = { ...node, disk: durable, life: { memory, timers, unwritten: [] } };
-      this.#nodes.set(node.id, settled);
+      const settled = { id, config, disk: durable, life: { memory, timers, unwritten: [] }, starts };
+      this.#nodes.set(id, settled);
       this.#release(settled, effects);
       return isNew ? { type: "persisted", durable } : null;
     }
     const unwritten = [...before.unwritten, { durable, isNew, effects: effects.filter(waitsForDisk) }];
-    const settled = { ...node, life: { memory, timers, unwritten } };
-    this.#nodes.set(node.id, settled);
+    const settled = { id, config, disk, life: { memory, timers, unwritten }, starts };
+    this.#nodes.set(id, settled);
     const released = effects.filter((effect) => !waitsForDisk(effect));
     this.#release(settled, released);
     return null;

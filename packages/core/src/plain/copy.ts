@@ -1,3 +1,5 @@
+import { setField } from "./fields.ts";
+import type { Fields } from "./fields.ts";
 import { isInstance } from "./plain.ts";
 
 /**
@@ -16,17 +18,9 @@ function copyPart(value: unknown): unknown {
   return copyRecord(value as Fields);
 }
 
-type Fields = Record<string, unknown>;
-
-/** A loop is faster than `Object.fromEntries`. */
 function copyRecord(record: Fields): Fields {
-  let copied: Fields = {};
-  for (const field of Object.keys(record)) {
-    const part = copyPart(record[field]);
-    // An assignment would set the prototype.
-    if (field === "__proto__") copied = { ...copied, [field]: part };
-    else copied[field] = part;
-  }
+  const copied: Fields = {};
+  for (const field of Object.keys(record)) setField(copied, field, copyPart(record[field]));
   return copied;
 }
 

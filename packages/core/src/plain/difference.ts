@@ -1,3 +1,4 @@
+import type { Fields } from "./fields.ts";
 import { isInstance } from "./plain.ts";
 
 /**
@@ -6,29 +7,30 @@ import { isInstance } from "./plain.ts";
  * they exist.
  */
 export function difference(a: unknown, b: unknown): string | null {
-  return differenceAt(a, b, "");
+  const path = differenceAt(a, b);
+  return path === HERE ? "the whole value" : path;
 }
 
-function differenceAt(a: unknown, b: unknown, path: string): string | null {
-  const here = path === "" ? "the whole value" : path;
+const HERE = "";
+
+/** Most values are equal, so the path is only made on the way back from a difference. */
+function differenceAt(a: unknown, b: unknown): string | null {
   if (a === b || (Number.isNaN(a) && Number.isNaN(b))) return null;
   if (typeof a === "function" && typeof b === "function") return null;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return here;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return HERE;
   if (a instanceof Uint8Array || b instanceof Uint8Array) {
-    if (!(a instanceof Uint8Array && b instanceof Uint8Array) || a.length !== b.length) return here;
-    return a.every((byte, index) => byte === b[index]) ? null : here;
+    if (!(a instanceof Uint8Array && b instanceof Uint8Array) || a.length !== b.length) return HERE;
+    return a.every((byte, index) => byte === b[index]) ? null : HERE;
   }
-  if (Array.isArray(a) !== Array.isArray(b)) return here;
+  if (Array.isArray(a) !== Array.isArray(b)) return HERE;
   if (!Array.isArray(a) && (isInstance(a) || isInstance(b))) {
-    return Object.getPrototypeOf(a) === Object.getPrototypeOf(b) ? null : here;
+    return Object.getPrototypeOf(a) === Object.getPrototypeOf(b) ? null : HERE;
   }
-  const parts = new Map(Object.entries(b));
-  if (Object.keys(a).length !== parts.size) return here;
-  for (const [field, part] of Object.entries(a)) {
-    const at = Array.isArray(a) ? `${path}[${field}]` : `${path}.${field}`;
-    if (!parts.has(field)) return at;
-    const found = differenceAt(part, parts.get(field), at);
-    if (found !== null) return found;
+  const fields = Object.keys(a);
+  if (fields.length !== Object.keys(b).length) return HERE;
+  for (const field of fields) {
+    const rest = Object.hasOwn(b, field) ? differenceAt((a as Fields)[field], (b as Fields)[field]) : HERE;
+    if (rest !== null) return Array.isArray(a) ? `[${field}]${rest}` : `.${field}${rest}`;
   }
   return null;
 }

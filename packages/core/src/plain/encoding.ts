@@ -4,6 +4,8 @@
  */
 
 import { faultText, plainFault } from "./fault.ts";
+import { setField } from "./fields.ts";
+import type { Fields } from "./fields.ts";
 import { fromJson, toJson } from "./json.ts";
 import type { Json } from "./json.ts";
 import { isList } from "./plain.ts";
@@ -28,6 +30,7 @@ export function decode(encoding: string): Plain {
 function inOrder(json: Json): Json {
   if (json === null || typeof json !== "object") return json;
   if (isList(json)) return json.map(inOrder);
-  const fields = Object.entries(json).sort(([a], [b]) => (a < b ? -1 : 1));
-  return Object.fromEntries(fields.map(([field, part]) => [field, inOrder(part)]));
+  const sorted: Fields<Json> = {};
+  for (const field of Object.keys(json).sort()) setField(sorted, field, inOrder(json[field] as Json));
+  return sorted;
 }

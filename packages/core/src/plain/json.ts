@@ -4,6 +4,8 @@
  * surrogates.
  */
 
+import { setField } from "./fields.ts";
+import type { Fields } from "./fields.ts";
 import { isList } from "./plain.ts";
 import type { Plain } from "./plain.ts";
 
@@ -18,8 +20,10 @@ export function toJson(value: Plain): Json {
   if (value === null || typeof value !== "object") return value;
   if (value instanceof Uint8Array) return { "#": characters(value) };
   if (isList(value)) return value.map(toJson);
-  const fields = Object.entries(value);
-  return Object.fromEntries(fields.map(([field, part]) => [field.startsWith("#") ? `#${field}` : field, toJson(part)]));
+  const json: Fields<Json> = {};
+  for (const field of Object.keys(value))
+    setField(json, field.startsWith("#") ? `#${field}` : field, toJson(value[field] as Plain));
+  return json;
 }
 
 /**
@@ -31,12 +35,12 @@ export function fromJson(json: Json): Plain {
   if (typeof json === "number" && !Number.isSafeInteger(json)) throw new TypeError(`${json} is not a safe integer.`);
   if (json === null || typeof json !== "object") return json;
   if (isList(json)) return json.map(fromJson);
-  const fields = Object.entries(json);
-  const [first] = fields;
-  if (first !== undefined && first[0] === "#") return bytes(first[1], fields.length);
-  return Object.fromEntries(
-    fields.map(([field, part]) => [field.startsWith("##") ? field.slice(1) : field, fromJson(part)]),
-  );
+  const fields = Object.keys(json);
+  if (fields[0] === "#") return bytes(json["#"] as Json, fields.length);
+  const value: Fields<Plain> = {};
+  for (const field of fields)
+    setField(value, field.startsWith("##") ? field.slice(1) : field, fromJson(json[field] as Json));
+  return value;
 }
 
 function characters(value: Uint8Array): string {

@@ -1,0 +1,8 @@
+/** A record that is being built. A loop with `setField` is several times as fast as `Object.fromEntries`. */
+export type Fields<T = unknown> = Record<string, T>;
+
+export function setField<T>(record: Fields<T>, field: string, value: T): void {
+  // An assignment would set the prototype.
+  if (field !== "__proto__") record[field] = value;
+  else Object.defineProperty(record, field, { value, enumerable: true, writable: true, configurable: true });
+}
