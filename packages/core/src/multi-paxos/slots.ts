@@ -36,11 +36,13 @@ export function withAccepted(log: Log<Entry>, after: Slot, proposals: readonly P
 
 /** `found` with the reported `entries`, of which the first is for the element `offset`. Of two proposals, the higher ballot wins. */
 export function withReported(found: readonly Entry[], offset: number, entries: readonly Entry[]): readonly Entry[] {
-  const length = Math.max(found.length, offset + entries.length);
-  return Array.from({ length }, (_, at) => {
+  const merged = [...found];
+  // A long promise comes in many parts, so only the elements of this one are compared.
+  for (let at = Math.max(0, Math.min(offset, found.length)); at < offset + entries.length; at++) {
     const [known, reported] = [found[at] ?? HOLE, entries[at - offset] ?? HOLE];
-    return ballotOf(reported) > ballotOf(known) ? reported : known;
-  });
+    merged[at] = ballotOf(reported) > ballotOf(known) ? reported : known;
+  }
+  return merged;
 }
 
 /**
