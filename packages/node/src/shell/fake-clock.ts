@@ -3,7 +3,8 @@ import type { Clock } from "./clock.ts";
 /** A clock for tests, which advances on request. */
 export class FakeClock implements Clock {
   #now = 0;
-  #alarms: { readonly at: number; readonly ring: () => void }[] = [];
+  /** In the order in which they ring. */
+  readonly #alarms: { readonly at: number; readonly ring: () => void }[] = [];
 
   now(): number {
     return this.#now;
@@ -11,19 +12,18 @@ export class FakeClock implements Clock {
 
   alarm(at: number, ring: () => void): () => void {
     const alarm = { at, ring };
-    this.#alarms.push(alarm);
+    this.#alarms.splice(this.#alarms.findLastIndex((other) => other.at <= at) + 1, 0, alarm);
     return () => {
-      this.#alarms = this.#alarms.filter((other) => other !== alarm);
+      const place = this.#alarms.indexOf(alarm);
+      if (place !== -1) this.#alarms.splice(place, 1);
     };
   }
 
   /** Advances by `ms`, and rings all alarms due by then, the earliest first. */
   advance(ms: number): void {
     const end = this.#now + ms;
-    while (true) {
-      const [next] = this.#alarms.filter(({ at }) => at <= end).sort((a, b) => a.at - b.at);
-      if (next === undefined) break;
-      this.#alarms = this.#alarms.filter((other) => other !== next);
+    for (let next = this.#alarms[0]; next !== undefined && next.at <= end; next = this.#alarms[0]) {
+      this.#alarms.shift();
       this.#now = Math.max(this.#now, next.at);
       next.ring();
     }
