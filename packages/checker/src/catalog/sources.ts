@@ -1,8 +1,10 @@
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { resolve } from "node:path";
+import { createRequire } from "node:module";
+import { dirname, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorText } from "@quorate/core/words";
+import type { Plugin } from "esbuild";
 import { esbuild } from "../esbuild.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { FINDING } from "../mutants/compile.ts";
@@ -14,6 +16,17 @@ import { isInstalled } from "./shipped.ts";
 
 /** The part of the checker that explores states. Installed packages contain it too. */
 const ENGINE = fileURLToPath(new URL("../../src/run.ts", import.meta.url));
+
+/** The checker's own libraries count by their versions, since their code would be half of the bundle. A spec's copies count whole. */
+const LIBRARIES_BY_VERSION: Plugin = {
+  name: "libraries-by-version",
+  setup: (bundler) =>
+    bundler.onResolve({ filter: /^(acorn|zod)$/ }, ({ path, importer }) => {
+      if (!importer.startsWith(dirname(ENGINE) + sep)) return undefined;
+      const { version } = createRequire(importer)(`${path}/package.json`) as { readonly version: string };
+      return { path: `${path}@${version}`, external: true };
+    }),
+};
 
 /**
  * A hash of some files, of everything that they use, and of the engine, which specs do not call. It does not depend on the folder
@@ -54,7 +67,7 @@ export async function readSources(
       bundle: true,
       format: "esm",
       loader: { ".node": "empty" },
-      plugins: [AS_IN_NODE],
+      plugins: [LIBRARIES_BY_VERSION, AS_IN_NODE],
       metafile: true,
       // The names of files would stay in comments and in the names of modules.
       minify: true,
