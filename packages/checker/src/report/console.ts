@@ -90,5 +90,8 @@ function progressText({ generated, distinct, queued, depth, seconds, notSaved }:
 
 /** An integer with separators between the thousands. */
 export function count(value: number): string {
-  return value.toLocaleString("en-US");
+  // The first call of `toLocaleString` takes longer than the search of a small model.
+  return Number.isSafeInteger(value)
+    ? String(value).replaceAll(/\B(?=(\d{3})+$)/g, ",")
+    : value.toLocaleString("en-US");
 }
