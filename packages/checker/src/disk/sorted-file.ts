@@ -10,6 +10,11 @@ const BYTES = WORDS * Uint32Array.BYTES_PER_ELEMENT;
 /** So many fingerprints are read or written at once. */
 const PORTION = 1 << 17;
 
+/** Room for one portion, or less if a file is expected to have fewer fingerprints. */
+function portionFor(expected: number): Uint32Array {
+  return new Uint32Array(Math.min(PORTION, expected + 1) * WORDS);
+}
+
 /** Reads one fingerprint after the other. */
 class Reader {
   lo = 0;
@@ -18,11 +23,12 @@ class Reader {
   bytes = 0;
   checksum = EMPTY_CHECKSUM;
   #file: number | null;
-  readonly #words = new Uint32Array(PORTION * WORDS);
+  readonly #words: Uint32Array;
   #at = 0;
   #end = 0;
 
-  constructor(path: string | null) {
+  constructor(path: string | null, expected: number) {
+    this.#words = portionFor(expected);
     this.#file = path === null ? null : openSync(path, "r");
   }
 
@@ -62,13 +68,14 @@ class Writer {
   size = 0;
   checksum = EMPTY_CHECKSUM;
   readonly #file: number | null;
-  readonly #words = new Uint32Array(PORTION * WORDS);
+  readonly #words: Uint32Array;
   #at = 0;
   #lo = 0;
   #hi = 0;
 
   /** @param path null if they are only counted */
-  constructor(path: string | null) {
+  constructor(path: string | null, expected: number) {
+    this.#words = portionFor(expected);
     this.#file = path === null ? null : toDisk(() => openSync(path, "w"));
   }
 
@@ -122,8 +129,8 @@ export class SortedFile {
     new BigUint64Array(words.buffer, words.byteOffset, words.length / WORDS).sort();
     const merged = `${this.#path}.new`;
     const written = this.#written;
-    const writer = new Writer(isLast ? null : merged);
-    const old = new Reader(written === null ? null : this.#path);
+    const writer = new Writer(isLast ? null : merged, this.size + words.length / WORDS);
+    const old = new Reader(written === null ? null : this.#path, this.size);
     let isWhole = false;
     try {
       let isOld = old.next();
