@@ -79,7 +79,7 @@ function agrees(subject: Cluster | Model, states: number): boolean {
   const bounded = new Explorer(systemOf(subject), { statesMax: 300 });
   while (!bounded.done) bounded.advance(100);
   if (bounded.ending?.type === "limit") return false;
-  expect(foundBy(inPieces(subject, states))).toEqual(foundBy(inOne(subject)));
+  expect(foundBy(inPieces(subject, states))).toEqual(foundBy(bounded));
   return true;
 }
 

@@ -164,28 +164,32 @@ export type Assignment =
   | { readonly to: "s" | "t"; readonly add: Term | null; readonly remove: Term | null };
 
 function updateOf(assignments: readonly Assignment[], state: State, parameters: Parameters): Update<Vars> {
-  return assignments.reduce<Update<Vars>>((update, assignment) => {
-    const number = (term: Term): number => evaluate(term, state, parameters) % 3;
-    switch (assignment.to) {
-      case "x":
-        return { ...update, x: number(assignment.term) };
-      case "y":
-        return { ...update, y: { trail: [], n: number(assignment.term) } };
-      case "yTrail":
-        return { ...update, y: { n: state.y.n, trail: [...state.y.trail, number(assignment.term)].slice(-2) } };
-      case "f":
-        return { ...update, f: { [assignment.key]: number(assignment.term) } };
-      case "fAtParameter":
-        return { ...update, f: { [parameters.key]: number(assignment.term) } };
-      case "s":
-      case "t": {
-        const add = assignment.add === null ? [] : [number(assignment.add)];
-        const remove = assignment.remove === null ? [] : [number(assignment.remove)];
-        if (assignment.to === "s") return { ...update, s: { add, remove } };
-        return { ...update, t: { add: add.map((n) => ({ n })), remove: remove.map((n) => ({ n })) } };
-      }
+  const update: Update<Vars> = {};
+  for (const assignment of assignments) Object.assign(update, changeBy(assignment, state, parameters));
+  return update;
+}
+
+function changeBy(assignment: Assignment, state: State, parameters: Parameters): Update<Vars> {
+  const number = (term: Term): number => evaluate(term, state, parameters) % 3;
+  switch (assignment.to) {
+    case "x":
+      return { x: number(assignment.term) };
+    case "y":
+      return { y: { trail: [], n: number(assignment.term) } };
+    case "yTrail":
+      return { y: { n: state.y.n, trail: [...state.y.trail, number(assignment.term)].slice(-2) } };
+    case "f":
+      return { f: { [assignment.key]: number(assignment.term) } };
+    case "fAtParameter":
+      return { f: { [parameters.key]: number(assignment.term) } };
+    case "s":
+    case "t": {
+      const add = assignment.add === null ? [] : [number(assignment.add)];
+      const remove = assignment.remove === null ? [] : [number(assignment.remove)];
+      if (assignment.to === "s") return { s: { add, remove } };
+      return { t: { add: add.map((n) => ({ n })), remove: remove.map((n) => ({ n })) } };
     }
-  }, {});
+  }
 }
 
 type Comparison = { readonly term: Term; readonly limit: number };

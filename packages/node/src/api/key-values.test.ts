@@ -11,6 +11,7 @@ import { rangeResponse } from "./convert.ts";
 import { bytesOfKeyValues, encodedKeyValues, encodeEvent } from "./key-values.ts";
 import type { RangeResponse } from "./messages.ts";
 
+const { KV, Watch } = loadDefinition();
 const encode = encoder<Partial<RangeResponse>>("etcdserverpb.RangeResponse");
 const text = fc.oneof(fc.uint8Array(), fc.uint8Array({ minLength: 120, maxLength: 140 })).map((bytes) => {
   return Buffer.from(bytes).toString("latin1");
@@ -30,7 +31,7 @@ test("any keys, in as many slices as they take", () => {
     const many = Array.from({ length: times }, () => kvs).flat();
     const { kvs: messages } = rangeResponse({ type: "range", kvs: many, more: false, count: 0 }, { revision: 1 });
     const [ours, theirs] = [[...encodedKeyValues(many)], [encode({ kvs: messages })]].map((pieces) =>
-      loadDefinition().KV["Range"]?.responseDeserialize(Buffer.concat(pieces)),
+      KV["Range"]?.responseDeserialize(Buffer.concat(pieces)),
     );
     // Much faster than a comparison by vitest.
     expect(isDeepStrictEqual(ours, theirs)).toBe(true);
@@ -49,7 +50,7 @@ test("any event, with its previous value or without", () => {
     const before = withPrevKv && prevKv !== null ? { prevKv: messageOf(prevKv) } : {};
     const events = [{ type: type === "put" ? 0 : 1, kv: messageOf(kv), ...before }];
     const [ours, theirs] = [encodeEvent({ type, kv, prevKv }, withPrevKv), encodeWatch({ events })].map((bytes) =>
-      loadDefinition().Watch["Watch"]?.responseDeserialize(Buffer.from(bytes)),
+      Watch["Watch"]?.responseDeserialize(Buffer.from(bytes)),
     );
     expect(ours).toEqual(theirs);
     expect(ours).toMatchObject({ events: { length: 1 } });
