@@ -17,7 +17,9 @@ const environment = Object.fromEntries(
 );
 
 function run(folder: string, command: string, words: readonly string[]): Ended {
-  return spawnSync(command, words, { cwd: folder, env: environment, encoding: "utf8" });
+  // These tests install the same packages several times, so npm need not ask the registry again.
+  const env = { ...environment, npm_config_prefer_offline: "true" };
+  return spawnSync(command, words, { cwd: folder, env, encoding: "utf8" });
 }
 
 /** Runs a command. @throws Error with its output if it fails */
