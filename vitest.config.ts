@@ -1,7 +1,7 @@
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { defineConfig, type ViteUserConfig } from "vitest/config";
-import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { BaseSequencer, type ProjectConfig, type TestSpecification } from "vitest/node";
 
 /** The file for the results as JSON. `.ci/run` sets it to count passed and failed tests. */
 const reportFile = process.env["QUORATE_TEST_REPORT"];
@@ -13,10 +13,36 @@ const LONG = "**/*.long.test.ts";
 const INSTALL = "**/*.install.test.ts";
 
 /** Projects whose tests mostly wait for timers, disks and other processes, and so leave processors free for others. */
-const WAITING: readonly string[] = ["node"];
+const WAITING: readonly string[] = ["node", "node-spies"];
 
 /** The same is true of the fault harness's tests, which take longest of all. Vitest would run such short files last. */
 const FAULTS = "/tools/src/faults/";
+
+/** Other short files that take minutes. */
+const HEAVY = /\/(specs\/[\w-]+|guards|clusters|phases|all-invariants)\.long\.test\.ts$/;
+
+/** Tests of the node that replace a module's export with `vi.spyOn`, so vitest has to import the node's sources for them. */
+const SPYING: readonly string[] = [
+  "src/api/ranges.test.ts",
+  "src/api/services.test.ts",
+  "src/api/services/observe.test.ts",
+  "src/api/shared-time.test.ts",
+  "src/api/watch/catching-up.test.ts",
+  "src/api/watch/many-watchers.test.ts",
+  "src/codec-items.test.ts",
+  "src/open-member.test.ts",
+];
+
+/** Tests keep all processors busy, so V8 should collect garbage seldom, and without other threads. */
+const COLLECTOR = [
+  "--min-semi-space-size=64",
+  "--max-semi-space-size=64",
+  "--initial-old-space-size=512",
+  "--single-threaded-gc",
+];
+
+/** Only npm needs these certificates. Each process of Node would read them, which takes longer than the rest of its start. */
+const WITHOUT_CERTIFICATES = { NODE_EXTRA_CA_CERTS: "" };
 
 const ROOT = fileURLToPath(new URL(".", import.meta.url)).replaceAll("\\", "/");
 
@@ -37,25 +63,22 @@ function importedByNode(...folders: readonly string[]) {
  * A project's tests without the long ones. Their files share processes, since each leaves nothing behind: starting a process
  * and loading all modules again takes longer than most tests.
  */
-const project = (name: string, root: string, setupFiles: string[] = []) => ({
-  extends: true as const,
-  test: {
-    name,
-    root,
-    include: ["**/*.test.ts"],
-    exclude: ["**/node_modules/**", LONG, INSTALL],
-    isolate: false,
-    setupFiles,
-  },
-});
+function project(name: string, root: string, { exclude = [], ...more }: ProjectConfig = {}) {
+  const files = { include: ["**/*.test.ts"], exclude: ["**/node_modules/**", LONG, INSTALL, ...exclude] };
+  return { extends: true as const, test: { name, root, ...files, isolate: false, env: WITHOUT_CERTIFICATES, ...more } };
+}
 
-/** Runs files that wait first, so that none of them runs alone at the end. */
-class WaitingFirst extends BaseSequencer {
+const OF_NODE: ProjectConfig = { setupFiles: ["src/pages/testing/equality.ts"] };
+const WITH_NODE: ProjectConfig = { server: importedByNode("packages/node") };
+
+/** Runs files that wait or take long first, so that none of them runs alone at the end. */
+class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files);
-    const isWaiting = (file: TestSpecification): boolean =>
-      WAITING.includes(file.project.name) || file.moduleId.includes(FAULTS);
-    return [...sorted.filter(isWaiting), ...sorted.filter((file) => !isWaiting(file))];
+    const rankOf = ({ project: { name }, moduleId }: TestSpecification): number => {
+      if (WAITING.includes(name) || moduleId.includes(FAULTS)) return 0;
+      return HEAVY.test(moduleId) ? 1 : 2;
+    };
+    return (await super.sort(files)).toSorted((a, b) => rankOf(a) - rankOf(b));
   }
 }
 
@@ -64,10 +87,11 @@ const config: ViteUserConfig = defineConfig({
     projects: [
       project("core", "packages/core"),
       project("checker", "packages/checker"),
-      project("node", "packages/node", ["src/pages/testing/equality.ts"]),
+      project("node", "packages/node", { ...OF_NODE, ...WITH_NODE, exclude: [...SPYING] }),
+      project("node-spies", "packages/node", { ...OF_NODE, include: [...SPYING] }),
       project("specs", "specs"),
-      project("tools", "tools"),
-      { extends: true, test: { name: "long", include: [LONG], server: importedByNode("packages/node") } },
+      project("tools", "tools", WITH_NODE),
+      { extends: true, test: { name: "long", include: [LONG], env: WITHOUT_CERTIFICATES, ...WITH_NODE } },
       // npm takes minutes on a busy machine, several times in each of these.
       {
         extends: true,
@@ -76,11 +100,12 @@ const config: ViteUserConfig = defineConfig({
     ],
     server: importedByNode("packages/core", "packages/checker", "specs"),
     setupFiles: [`${ROOT}tools/src/random-tests/setup.ts`],
+    execArgv: COLLECTOR,
     // More than there are processors, since many tests wait.
     maxWorkers: 2 * availableParallelism(),
     // Each of a file's concurrent tests starts its own process.
     maxConcurrency: 2,
-    sequence: { sequencer: WaitingFirst },
+    sequence: { sequencer: LongestFirst },
     // Only for tests that hang. On a busy machine all take ten times as long, some of them minutes anyway, and a test that is
     // stopped leaves processes behind.
     testTimeout: 900_000,
