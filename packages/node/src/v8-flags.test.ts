@@ -1,22 +1,25 @@
+import { execFileSync } from "node:child_process";
 import { cachedDataVersionTag } from "node:v8";
 import { expect, test } from "vitest";
-import { startCompilingLittle } from "./compiler.ts";
-import { tuneCollector } from "./memory.ts";
 import { setFlag, withUsualFlags } from "./v8-flags.ts";
 
-test("compiled code can be stored with the settings that a process has at its start", async () => {
-  // V8 computes this from its settings, among others.
-  const atStart = cachedDataVersionTag();
+test("compiled code can be stored with the settings that a process has at its start", () => {
+  // The processes of tests have other settings than a member. V8 computes the tag from them, among others.
+  const script = `
+    import { cachedDataVersionTag as tag } from "node:v8";
+    import { startCompilingLittle } from "./compiler.ts";
+    import { tuneCollector } from "./memory.ts";
+    import { withUsualFlags } from "./v8-flags.ts";
+    const atStart = tag();
+    tuneCollector();
+    const during = await startCompilingLittle(async () => ({ tuned: tag(), usual: withUsualFlags(tag), again: tag() }));
+    console.log(JSON.stringify({ atStart, ...during, usualLater: withUsualFlags(tag) }));`;
+  const words = ["--import", "tsx", "--input-type=module", "--eval", script];
+  const printed = execFileSync(process.execPath, words, { encoding: "utf8", cwd: import.meta.dirname });
+  const { atStart, tuned, ...others } = JSON.parse(printed) as Record<string, number>;
 
-  tuneCollector();
-  await startCompilingLittle(async () => {
-    const tuned = cachedDataVersionTag();
-    expect(tuned).not.toBe(atStart);
-    expect(withUsualFlags(cachedDataVersionTag)).toBe(atStart);
-    expect(cachedDataVersionTag()).toBe(tuned);
-  });
-
-  expect(withUsualFlags(cachedDataVersionTag)).toBe(atStart);
+  expect(tuned).not.toBe(atStart);
+  expect(others).toEqual({ usual: atStart, again: tuned, usualLater: atStart });
 });
 
 test("a setting with its usual value is not changed", () => {
