@@ -1,4 +1,7 @@
-/** Files with several certificates or revocation lists. OpenSSL stops at the first damaged one without an error, so they are split here. */
+/**
+ * Files with several certificates or revocation lists. OpenSSL stops without an error at the first damaged certificate, and Node reads
+ * only the first list, so they are split here.
+ */
 
 import { X509Certificate } from "node:crypto";
 
@@ -6,9 +9,11 @@ import { X509Certificate } from "node:crypto";
 const LABEL = "(?:TRUSTED |X509 )?CERTIFICATE-----";
 /** A first line may follow the last line of another block without a line break. After other text it is a comment. */
 const BEGIN = String.raw`(?<=^[ \t\uFEFF]*|-----END [A-Z0-9 ]+-----)-----BEGIN `;
+/** The rest of a first line that is cut off. */
+const CUT_OFF = "[A-Z0-9 ]*-{0,4}$";
 /** A certificate, with its rest as the group if it is whole; or a first line that is cut off. */
-const BLOCK = new RegExp(`${BEGIN}(?:${LABEL}([^-]+-----END ${LABEL})?|[A-Z0-9 ]*-{0,4}$)`, "gm");
-const LIST_BEGIN = new RegExp(`${BEGIN}X509 CRL-----`, "gm");
+const BLOCK = new RegExp(`${BEGIN}(?:${LABEL}([^-]+-----END ${LABEL})?|${CUT_OFF})`, "gm");
+const LIST_BEGIN = new RegExp(`${BEGIN}(?:X509 CRL-----|${CUT_OFF})`, "gm");
 
 /** The text of each certificate, or null for an incomplete one. Comments and other kinds of blocks are left out. */
 export function blocksOf(pem: string): readonly (string | null)[] {
@@ -25,7 +30,7 @@ export function trustedOf(pem: string): string[] {
   return blocksOf(pem).filter((block) => block !== null);
 }
 
-/** The `crl` option of TLS, where only the first list of each text counts. TLS refuses a text without a whole one. */
+/** The `crl` option of TLS: a text for each list. TLS refuses a text if its list is damaged or missing. */
 export function revocationListsOf(pem: string): string[] {
   const [, ...starts] = Array.from(pem.matchAll(LIST_BEGIN), ({ index }) => index);
   return [0, ...starts].map((start, at) => pem.slice(start, starts[at]));

@@ -123,9 +123,9 @@ test("each revocation list of a file counts", async () => {
   expect(await faultOf(tls, tlsOf(revoked, ca))).toContain("was revoked");
 });
 
-test("a file that ends within its second revocation list is refused", async () => {
+test.each([16, 100])("a file that ends after %i characters of its second revocation list is refused", async (kept) => {
   const list = await revocationsOf(ca, []);
-  const folder = setUp({ "crl.pem": `${list}\n${list.slice(0, 100)}` });
+  const folder = setUp({ "crl.pem": `${list}\n${list.slice(0, kept)}` });
   await expect(load(folder, { crlFile: join(folder, "crl.pem") })).rejects.toThrow("crl.pem");
 });
 
