@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { hashOfSources } from "./sources.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "sources-"));
+const folder = realpathSync(mkdtempSync(join(tmpdir(), "sources-")));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 function write(name: string, text: string): string {
@@ -21,16 +21,18 @@ test("the engine counts, and comments do not", async () => {
   expect(await hashWith("export const run = (state: number) => state + 2;")).not.toBe(hash);
 });
 
-test("the code of a spec's library counts, even if the checker uses one of that name", async () => {
-  const own = "own/node_modules/zod";
-  mkdirSync(join(folder, own), { recursive: true });
-  write(`${own}/package.json`, '{ "version": "1.0.0" }');
-  const spec = write("own/spec.ts", 'export { limit as default } from "zod";');
-  const hashWith = (limit: number): Promise<string> => {
-    write(`${own}/index.js`, `export const limit = ${limit};`);
-    return hashOfSources([spec], "a test");
+test("a library counts by its version if the engine imports it, and by its code if a spec does", async () => {
+  for (const path of ["own/engine", "own/node_modules/zod"]) mkdirSync(join(folder, path), { recursive: true });
+  const [importing, alone] = ['export { limit } from "zod";', "export const limit = 1;"];
+  const hashWith = (ofSpec: string, ofEngine: string, version: string, limit: number): Promise<string> => {
+    write("own/node_modules/zod/package.json", JSON.stringify({ version }));
+    write("own/node_modules/zod/index.js", `export const limit = ${limit};`);
+    return hashOfSources([write("own/spec.ts", ofSpec)], "a test", write("own/engine/run.ts", ofEngine));
   };
-  expect(await hashWith(1)).not.toBe(await hashWith(2));
+  const ofEngine = await hashWith(alone, importing, "1.0.0", 1);
+  expect(await hashWith(alone, importing, "1.0.0", 2)).toBe(ofEngine);
+  expect(await hashWith(alone, importing, "1.0.1", 1)).not.toBe(ofEngine);
+  expect(await hashWith(importing, alone, "1.0.0", 2)).not.toBe(await hashWith(importing, alone, "1.0.0", 1));
 });
 
 test("a spec needs no packages of its own, and a package that it may never import can be missing", async () => {

@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { readFileSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, resolve, sep } from "node:path";
@@ -17,16 +18,17 @@ import { isInstalled } from "./shipped.ts";
 /** The part of the checker that explores states. Installed packages contain it too. */
 const ENGINE = fileURLToPath(new URL("../../src/run.ts", import.meta.url));
 
-/** The checker's own libraries count by their versions, since their code would be half of the bundle. A spec's copies count whole. */
-const LIBRARIES_BY_VERSION: Plugin = {
+/** The checker's own libraries count by their versions, since their code would be half of the bundle. Those that a spec imports count by their code. */
+const librariesByVersion = (engine: string): Plugin => ({
   name: "libraries-by-version",
   setup: (bundler) =>
     bundler.onResolve({ filter: /^(acorn|zod)$/ }, ({ path, importer }) => {
-      if (!importer.startsWith(dirname(ENGINE) + sep)) return undefined;
-      const { version } = createRequire(importer)(`${path}/package.json`) as { readonly version: string };
+      if (!importer.startsWith(dirname(engine) + sep)) return undefined;
+      const manifest = createRequire(importer).resolve(`${path}/package.json`);
+      const { version } = JSON.parse(readFileSync(manifest, "utf8")) as { readonly version: string };
       return { path: `${path}@${version}`, external: true };
     }),
-};
+});
 
 /**
  * A hash of some files, of everything that they use, and of the engine, which specs do not call. It does not depend on the folder
@@ -67,7 +69,7 @@ export async function readSources(
       bundle: true,
       format: "esm",
       loader: { ".node": "empty" },
-      plugins: [LIBRARIES_BY_VERSION, AS_IN_NODE],
+      plugins: [librariesByVersion(engine), AS_IN_NODE],
       metafile: true,
       // The names of files would stay in comments and in the names of modules.
       minify: true,

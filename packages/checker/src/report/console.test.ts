@@ -4,5 +4,8 @@ import { count } from "./console.ts";
 
 test("a count has separators as in English", () => {
   const numbers = fc.oneof(fc.integer({ min: -2_000, max: 2_000 }), fc.maxSafeInteger(), fc.double({ min: 0.5 }));
-  fc.assert(fc.property(numbers, (value) => expect(count(value)).toBe(value.toLocaleString("en-US"))));
+  const property = fc.property(numbers, (value) => {
+    expect(count(value)).toBe(value.toLocaleString("en-US"));
+  });
+  fc.assert(property);
 });
