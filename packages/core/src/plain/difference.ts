@@ -27,9 +27,11 @@ function differenceAt(a: unknown, b: unknown): string | null {
     return Object.getPrototypeOf(a) === Object.getPrototypeOf(b) ? null : HERE;
   }
   const fields = Object.keys(a);
-  if (fields.length !== Object.keys(b).length) return HERE;
-  for (const field of fields) {
-    const rest = Object.hasOwn(b, field) ? differenceAt((a as Fields)[field], (b as Fields)[field]) : HERE;
+  const others = Object.keys(b);
+  if (fields.length !== others.length) return HERE;
+  for (const [at, field] of fields.entries()) {
+    const isInBoth = field === others[at] || Object.prototype.propertyIsEnumerable.call(b, field);
+    const rest = isInBoth ? differenceAt((a as Fields)[field], (b as Fields)[field]) : HERE;
     if (rest !== null) return Array.isArray(a) ? `[${field}]${rest}` : `.${field}${rest}`;
   }
   return null;
