@@ -17,8 +17,9 @@ const environment = Object.fromEntries(
 );
 
 function run(folder: string, command: string, words: readonly string[]): Ended {
-  // These tests install the same packages several times, so npm need not ask the registry again.
-  const env = { ...environment, npm_config_prefer_offline: "true" };
+  // A lock file names the versions that this repository has installed, so npm need not ask the registry again.
+  const isLocked = existsSync(join(folder, "package-lock.json"));
+  const env = isLocked ? { ...environment, npm_config_prefer_offline: "true" } : environment;
   return spawnSync(command, words, { cwd: folder, env, encoding: "utf8" });
 }
 
