@@ -18,7 +18,7 @@ const WAITING: readonly string[] = ["node", "node-spies"];
 /** The same is true of the fault harness's tests, which take longest of all. Vitest would run such short files last. */
 const FAULTS = "/tools/src/faults/";
 
-/** Other short files that take minutes. */
+/** Other small files whose tests take minutes. */
 const HEAVY = /\/(specs\/[\w-]+|guards|clusters|phases|all-invariants)\.long\.test\.ts$/;
 
 /** Tests of the node that replace a module's export with `vi.spyOn`, so vitest has to import the node's sources for them. */
@@ -68,8 +68,8 @@ function project(name: string, root: string, { exclude = [], ...more }: ProjectC
   return { extends: true as const, test: { name, root, ...files, isolate: false, env: WITHOUT_CERTIFICATES, ...more } };
 }
 
-const OF_NODE: ProjectConfig = { setupFiles: ["src/pages/testing/equality.ts"] };
-const WITH_NODE: ProjectConfig = { server: importedByNode("packages/node") };
+const COMPARING_PAGES: ProjectConfig = { setupFiles: ["src/pages/testing/equality.ts"] };
+const NODE_WITHOUT_VITEST: ProjectConfig = { server: importedByNode("packages/node") };
 
 /** Runs files that wait or take long first, so that none of them runs alone at the end. */
 class LongestFirst extends BaseSequencer {
@@ -87,11 +87,11 @@ const config: ViteUserConfig = defineConfig({
     projects: [
       project("core", "packages/core"),
       project("checker", "packages/checker"),
-      project("node", "packages/node", { ...OF_NODE, ...WITH_NODE, exclude: [...SPYING] }),
-      project("node-spies", "packages/node", { ...OF_NODE, include: [...SPYING] }),
+      project("node", "packages/node", { ...COMPARING_PAGES, ...NODE_WITHOUT_VITEST, exclude: [...SPYING] }),
+      project("node-spies", "packages/node", { ...COMPARING_PAGES, include: [...SPYING] }),
       project("specs", "specs"),
-      project("tools", "tools", WITH_NODE),
-      { extends: true, test: { name: "long", include: [LONG], env: WITHOUT_CERTIFICATES, ...WITH_NODE } },
+      project("tools", "tools", NODE_WITHOUT_VITEST),
+      { extends: true, test: { name: "long", include: [LONG], env: WITHOUT_CERTIFICATES, ...NODE_WITHOUT_VITEST } },
       // npm takes minutes on a busy machine, several times in each of these.
       {
         extends: true,
