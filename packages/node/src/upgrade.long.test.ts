@@ -69,8 +69,12 @@ class Member {
     ];
   }
 
-  async start(source: string): Promise<void> {
-    this.#running = workplace.run(join(source, "packages/node/src/cli/main.ts"), this.#words);
+  /** @param release the folder of an earlier version; by default this one runs */
+  async start(release?: string): Promise<void> {
+    this.#running =
+      release === undefined
+        ? workplace.start(this.#words)
+        : workplace.run(join(release, "packages/node/src/cli/main.ts"), this.#words);
     await served(this.#running);
   }
 
@@ -162,12 +166,12 @@ test("members of the released version and of this one work together, and send ea
   await Promise.all(members.map((member) => member.start(release)));
   await a.write(0, 1_000, "a");
   await c.stop();
-  await c.start(ROOT);
+  await c.start();
   await agree(1_000);
 
   await c.stop();
   await a.write(500, 2_000, "b");
-  await c.start(ROOT);
+  await c.start();
   await agree(2_000);
 
   await lead(c);
@@ -179,7 +183,7 @@ test("members of the released version and of this one work together, and send ea
 
   for (const member of [a, b]) {
     await member.stop();
-    await member.start(ROOT);
+    await member.start();
   }
   await b.write(0, 200, "d");
   await agree(3_000);
@@ -190,7 +194,7 @@ test("members of the released version and of this one work together, and send ea
   await c.stop();
   await a.write(0, 2_000, "e");
   for (const member of [a, b]) await member.cutsLogBeyond(c);
-  await c.start(ROOT);
+  await c.start();
   await agree(3_000);
   expect(await c.data(revision)).toEqual(before);
   for (const { client } of members) client.close();
