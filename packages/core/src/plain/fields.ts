@@ -1,4 +1,4 @@
-/** A record that is being built. A loop with `setField` is several times as fast as `Object.fromEntries`. */
+/** A record that is being built. A loop with `setField` is faster than `Object.fromEntries`. */
 export type Fields<T = unknown> = Record<string, T>;
 
 export function setField<T>(record: Fields<T>, field: string, value: T): void {
