@@ -79,10 +79,14 @@ export class Workplace {
   }
 }
 
+/** The signals with which Node ends after a fault of its own. No test expects that, and only standard error shows the cause. */
+const CRASHES: readonly (NodeJS.Signals | null)[] = ["SIGABRT", "SIGBUS", "SIGILL", "SIGSEGV", "SIGTRAP"];
+
 async function ended(child: ChildProcess): Promise<Ended> {
   const { stdout, stderr } = child;
   if (stdout === null || stderr === null) throw new Error("The command prints to pipes.");
   const exit = new Promise<number | null>((resolve, reject) => child.on("close", resolve).on("error", reject));
   const [printed, said, code] = await Promise.all([text(stdout), text(stderr), exit]);
+  if (CRASHES.includes(child.signalCode)) throw new Error(`The command crashed with ${child.signalCode}:\n${said}`);
   return { stdout: printed, stderr: said, code };
 }

@@ -1,4 +1,7 @@
-/** V8's settings for searches. They hold for all threads of the process. */
+/**
+ * V8's settings for searches. They hold for all threads of the process, and change while V8's compiler and collector work. So only
+ * those belong here that may change at any moment: a lower `--max-inlined-bytecode-size` makes the compiler end the process.
+ */
 
 import { availableParallelism } from "node:os";
 import { setFlagsFromString } from "node:v8";
@@ -21,8 +24,6 @@ const OPTIMIZED_AFTER = { spareProcessor: 67_584, allBusy: 200_000 };
 const LESS_OPTIMIZING = [
   // Small functions are not optimized sooner than others.
   "--max-bytecode-size-for-early-opt=0",
-  // Large functions are not compiled again as parts of their callers.
-  "--max-inlined-bytecode-size=200",
   // V8 does not guess which lines make lasting objects: a step makes both those that are interned and those that are dropped.
   "--no-allocation-site-pretenuring",
 ];
@@ -32,9 +33,13 @@ const HAS_BUDGET = Number.parseInt(process.versions.v8, 10) < 12;
 
 /** Sets V8 up for so many searches at the same time. */
 export function setUpForSearches(searches: number): void {
-  setFlagsFromString(`--semi-space-growth-factor=${YOUNG_GROWTH}`);
+  for (const flag of flagsForSearches(searches)) setFlagsFromString(flag);
+}
+
+export function flagsForSearches(searches: number): readonly string[] {
   const budget = searches < availableParallelism() ? OPTIMIZED_AFTER.spareProcessor : OPTIMIZED_AFTER.allBusy;
-  if (HAS_BUDGET) for (const flag of [`--interrupt-budget=${budget}`, ...LESS_OPTIMIZING]) setFlagsFromString(flag);
+  const ofCompiler = HAS_BUDGET ? [`--interrupt-budget=${budget}`, ...LESS_OPTIMIZING] : [];
+  return [`--semi-space-growth-factor=${YOUNG_GROWTH}`, ...ofCompiler];
 }
 
 /**
@@ -53,8 +58,11 @@ const OLD_SHARE = 1 / 4;
 
 /** Sets V8 up for the threads that start from now on. */
 export function setUpForThread(freeBytes: number = freeMemory()): void {
+  for (const flag of flagsForThread(freeBytes)) setFlagsFromString(flag);
+}
+
+export function flagsForThread(freeBytes: number): readonly string[] {
   const share = Math.floor((OLD_SHARE * freeBytes) / 2 ** 20 / availableParallelism());
-  setFlagsFromString(`--min-semi-space-size=${YOUNG_MB}`);
   // With 0, V8 decides.
-  setFlagsFromString(`--initial-old-space-size=${Math.max(0, Math.min(OLD_MB, share))}`);
+  return [`--min-semi-space-size=${YOUNG_MB}`, `--initial-old-space-size=${Math.max(0, Math.min(OLD_MB, share))}`];
 }

@@ -1,0 +1,36 @@
+import { execFileSync } from "node:child_process";
+import { expect, onTestFinished, test } from "vitest";
+import { EXIT } from "../exit.ts";
+import { Workplace } from "../testing/workplace.ts";
+import { flagsForSearches, flagsForThread } from "./v8-settings.ts";
+
+const OPTIONS = execFileSync(process.execPath, ["--v8-options"], { encoding: "utf8" });
+
+function defaultOf(flag: string) {
+  const name = flag.replace(/^--(no-)?|=.*/g, "");
+  return new RegExp(`default: (--(no-)?${name}(=\\S+)?)$`, "m").exec(OPTIONS)?.[1];
+}
+
+test("the gate survives if V8's settings change at any moment", async () => {
+  const ours = [...flagsForSearches(Number.POSITIVE_INFINITY), ...flagsForThread(2 ** 40)];
+  const defaults = ours.map(defaultOf);
+  expect(defaults).not.toContain(undefined);
+  const at = new Workplace();
+  onTestFinished(() => at.remove());
+  at.write(
+    "changes.cjs",
+    `const settings = ${JSON.stringify([ours, defaults])};
+    const change = () => settings.reverse()[0].forEach((flag) => require("node:v8").setFlagsFromString(flag));
+    if (require("node:worker_threads").isMainThread) setInterval(change, 1).unref();`,
+  );
+  const spec = `import { model, spec, value } from "@quorate/checker";
+    export default spec({ about: "Counts.", build: () => model({ n: value(0), m: value(0) }, {
+      actions: (action) => ({ n: action(({ n }) => ({ n: (n + 1) % 200 })), m: action(({ m }) => ({ m: (m + 1) % 200 })) }),
+      always: { safe: ({ n, m }) => n + m < 400 },
+    }) });`;
+  for (const name of "abcd") at.write(`own/${name}/spec.ts`, spec);
+
+  const ended = await at.checkIn(".", ["--specs", "own"], { NODE_OPTIONS: "--require ./changes.cjs" });
+
+  expect(ended).toMatchObject({ code: EXIT.ok });
+});
