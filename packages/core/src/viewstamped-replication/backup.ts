@@ -21,7 +21,7 @@ export function onPrepare(config: Config, state: VrState, from: NodeId, message:
   const taken = fresh.length === 0 ? state : withTransfer({ ...state, durable: { ...durable, log } }, null);
   return andThen(
     commitTo(taken, Math.min(commitNumber, lastIndex(log))),
-    (next) => unchanged(fresh.length === 0 ? next : withCommitNumber(next)),
+    (next) => (fresh.length === 0 ? unchanged(next) : withoutWaiting(withCommitNumber(next))),
     (next) => acknowledge(config, next, 0),
   );
 }

@@ -84,6 +84,17 @@ describe("state transfer", () => {
     expect(sent(asked.effects)).toEqual([[a, message(1, getState(0))]]);
   });
 
+  test("does not begin while operations arrive, however many heartbeats overtake them", () => {
+    const config = configOf(b, { resendAfterHeartbeats: 2 });
+    const heartbeat = (round: number) => from(a, 1, commit(3, 0, round));
+    const operation = (after: number) => from(a, 1, prepare(after, ["x"], 0));
+    const slow = after(config, started(config, disk(1, [])), heartbeat(1), operation(0), heartbeat(2));
+    expect(sent(slow.effects)).toEqual([[a, message(1, prepareOk(1, 2))]]);
+    // One that it has already is no progress.
+    const stuck = after(config, slow, operation(0), heartbeat(3));
+    expect(sent(stuck.effects)).toContainEqual([a, message(1, getState(1))]);
+  });
+
   test("begins with the first answer of a backup that was silent, as one whose disk hung", () => {
     const config = configOf(a, { resendAfterHeartbeats: 64, silentHeartbeats: 3 });
     let busy = after(config, leading(config), broadcast("x"));
