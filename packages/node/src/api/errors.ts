@@ -97,6 +97,9 @@ export const MEMBER_FAULTS: Readonly<Record<MemberFault, Status>> = {
   noMajority: own(CODE.unavailable, "this member can't reach a majority of the members, which has to agree"),
 };
 
+/** For streams. etcd's clients give up at "no leader", and open a stream again after any other text with this code. */
+export const NO_LEADER_YET: Status = own(CODE.unavailable, "this member is still waiting for its first leader");
+
 /** As gRPC's error, since clients accept nothing larger. */
 export function messageTooLarge(bytes: number, bytesMax: number): StatusError {
   const message = `grpc: trying to send message larger than max (${bytes} vs. ${bytesMax})`;

@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { fail, REQUEST_ERRORS } from "./errors.ts";
 import { LeaderWatch } from "./leader-watch.ts";
 import { TestBackend } from "./testing/backend.ts";
+import { CODE } from "./status.ts";
 import type { StreamHandler } from "./transport/transport.ts";
 
 const ignore = (): void => undefined;
@@ -28,4 +29,27 @@ test("open streams are kept until the leader is lost, but not one that is refuse
   backend.lead(null);
   vi.runAllTimers();
   expect(ended).toEqual(["held", "accepted"]);
+});
+
+test(`a stream ends with "no leader" only if its member has had one, since clients then give up`, () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const backend = new TestBackend();
+  backend.lead(null);
+  const [, method] = new LeaderWatch(backend, 100).guard(["/path", { kind: "stream", open: accept }]);
+  if (method.kind !== "stream") throw new Error("A guard keeps the kind of its method.");
+  const ended: unknown[] = [];
+  const waitInVain = (): void => {
+    const stream = { send: () => true, queuedBytes: () => 0, finish: (status: unknown) => void ended.push(status) };
+    method.open(stream, { metadata: () => "true" });
+    vi.advanceTimersByTime(300);
+  };
+  waitInVain();
+  backend.lead(backend.memberId);
+  backend.lead(null);
+  waitInVain();
+  expect(ended).toEqual([
+    { code: CODE.unavailable, message: "quorate: this member is still waiting for its first leader" },
+    { code: CODE.unavailable, message: "etcdserver: no leader" },
+  ]);
 });

@@ -1,10 +1,13 @@
 /**
  * Ends streams when the leader is lost, for clients that ask for that. A new stream is held until there is a leader: otherwise
  * a client that starts together with its member would stop at once and not retry.
+ *
+ * If the member's first leader does not come in time, the stream ends with another text than "no leader". Clients then open it again,
+ * here or at another member. Holding it for ever would keep them at a member that is cut off.
  */
 
 import type { Backend } from "../server/backend.ts";
-import { MEMBER_FAULTS } from "./errors.ts";
+import { MEMBER_FAULTS, NO_LEADER_YET } from "./errors.ts";
 import { heldStream } from "./held-stream.ts";
 import { requiresLeader } from "./methods.ts";
 import type { NamedMethod } from "./methods.ts";
@@ -22,11 +25,13 @@ export class LeaderWatch {
   readonly #stop: () => void;
   /** Whether the member has had a leader, and everything that was committed by then. */
   #isCurrent = false;
+  #hasHadLeader: boolean;
   #timer: NodeJS.Timeout | null = null;
 
   constructor(backend: Backend, electionMs: number) {
     this.#backend = backend;
     this.#graceMs = ELECTIONS * electionMs;
+    this.#hasHadLeader = backend.leader !== null;
     this.#stop = backend.onLeaderChange(() => this.#onLeaderChange());
   }
 
@@ -83,6 +88,7 @@ export class LeaderWatch {
   }
 
   #onLeaderChange(): void {
+    this.#hasHadLeader ||= this.#backend.leader !== null;
     if (this.#backend.leader !== null) return this.#onLeaderFound();
     this.#timer ??= setTimeout(() => this.#onLeaderLost(), this.#graceMs).unref();
   }
@@ -94,7 +100,7 @@ export class LeaderWatch {
 
   #onLeaderLost(): void {
     this.#timer = null;
-    for (const stream of this.#streams) stream.finish(MEMBER_FAULTS.noLeader);
+    for (const stream of this.#streams) stream.finish(this.#hasHadLeader ? MEMBER_FAULTS.noLeader : NO_LEADER_YET);
     this.#streams.clear();
   }
 }
