@@ -18,11 +18,14 @@ const UNITS: ReadonlyMap<string, number> = new Map([
  */
 const GRAIN_MS = 64;
 
-/** The timeout in milliseconds, slightly longer than requested, or null if the header is missing or invalid. */
+/**
+ * The timeout in milliseconds, slightly longer than requested. Null if the header is missing or invalid, or the time is too long for a
+ * timer.
+ */
 export function timeoutMsOf(header: string | undefined): number | null {
   const match = header === undefined ? null : /^(\d{1,8})([HMSmun])$/.exec(header);
   const unit = UNITS.get(match?.[2] ?? "");
   if (match === null || unit === undefined) return null;
-  const grains = Math.ceil((Number(match[1]) * unit) / GRAIN_MS) + 1;
-  return Math.min(TIMER_MS_MAX, grains * GRAIN_MS);
+  const ms = (Math.ceil((Number(match[1]) * unit) / GRAIN_MS) + 1) * GRAIN_MS;
+  return ms <= TIMER_MS_MAX ? ms : null;
 }

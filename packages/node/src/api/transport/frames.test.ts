@@ -39,9 +39,10 @@ test("a timeout is never shorter than what the client asked for", () => {
     fc.property(fc.nat(99_999_999), fc.constantFrom("H", "M", "S", "m", "u", "n"), (count, unit) => {
       const ms = { H: 3.6e6, M: 6e4, S: 1e3, m: 1, u: 1e-3, n: 1e-6 }[unit];
       const timeout = timeoutMsOf(`${count}${unit}`);
-      expect(timeout).toBeGreaterThanOrEqual(Math.min(2 ** 31 - 1, count * ms));
+      expect(timeout ?? Infinity).toBeGreaterThanOrEqual(count * ms);
     }),
   );
+  expect(["576H", "8760H"].map(timeoutMsOf)).toEqual([576 * 3.6e6 + 64, null]);
   for (const header of [undefined, "", "1", "S", "-1S", "1.5S", "123456789S", "1x"])
     expect(timeoutMsOf(header)).toBe(null);
 });
