@@ -4,7 +4,7 @@ import { put } from "../store/testing/requests.ts";
 import { once } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
 import { withApplyFailures } from "./apply-failures.ts";
-import { open, turn } from "./testing/replication-rig.ts";
+import { initial, open, turn } from "./testing/replication-rig.ts";
 
 /** The store, except that it fails to apply one command with `error`. */
 function failing(error: Error): { readonly machine: typeof once; readonly told: unknown[] } {
@@ -45,6 +45,36 @@ describe("a command that can't be applied", () => {
     onTestFinished(() => apply.mockRestore());
     expect(await member.propose(put("poison", "1"))).toMatchObject({ ok: false, error: "applyFailed" });
     expect(await member.propose(put("next", "1"))).toMatchObject({ ok: true });
+  });
+
+  test("does not keep a member from starting whose log has it", async () => {
+    const clock = new FakeClock();
+    let disk = { durable: initial, committed: 0 };
+    const write = async (durable: typeof initial, committed: number) => void (disk = { durable, committed });
+    const started = async () => {
+      const member = open({ clock, commandsMax: 1_000, write, ...disk });
+      onTestFinished(() => member.stop());
+      member.begin();
+      while (member.view.leader === null) {
+        clock.advance(50);
+        await turn();
+      }
+      return member;
+    };
+    const first = await started();
+    for (const key of ["before", "poison", "after"]) await first.propose(put(key, "1"));
+    first.stop();
+    const apply = once.apply.bind(once);
+    const spy = vi.spyOn(once, "apply").mockImplementation((state, command, index) => {
+      if (command.type === "put" && command.key === "poison") throw new RangeError("Maximum call stack size exceeded");
+      return apply(state, command, index);
+    });
+    onTestFinished(() => spy.mockRestore());
+
+    const again = await started();
+
+    // The store begins with revision 1.
+    expect(await again.propose(put("next", "1"))).toMatchObject({ ok: true, revision: 4 });
   });
 
   test.each([

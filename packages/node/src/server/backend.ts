@@ -9,7 +9,7 @@ import type { StoreState } from "../store/state.ts";
  * - noLeader: no leader is known
  * - leaderChanged: the leader was lost in the meantime; it is unknown whether the command will be applied
  * - timeout: no answer in time; it is unknown whether the command will be applied
- * - notLeader: only the leader can do this, and this member does not lead
+ * - notLeader: only the leader can do this, and this member does not lead; or a change of the members lacks this leader's permission
  * - badTransferee: leadership can't be transferred to that member
  * - transfereeAway: the same, but only until that member is connected to the leader again
  * - tooManyRequests: too many requests are in progress already, or the leader is overloaded; the command was not begun

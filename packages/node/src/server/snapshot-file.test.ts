@@ -35,6 +35,18 @@ test("a file has the size that was announced and the whole store, in far fewer p
   expect(pieces.length).toBeLessThan(storeMachine.toChunks(store).length / 5);
 });
 
+test("a file is read in pieces, since Node reads at most 2 GiB at once", async () => {
+  const { size, pieces } = await piecesOf(manyPages());
+  const bytes = Buffer.concat(pieces);
+  let longest = 0;
+  const read = (from: number, length: number) => {
+    longest = Math.max(longest, length);
+    return bytes.subarray(from, from + length);
+  };
+  hashKv(readSnapshotFile({ size, read }).store, 0);
+  expect(longest).toBeLessThan(size / 2);
+});
+
 test("other pages may be read between two pieces, although all are read into the same memory", async () => {
   const store = manyPages();
   const expected = Buffer.concat((await piecesOf(store)).pieces);

@@ -107,6 +107,19 @@ test("a watch of which clients could not take the response is cancelled, with th
   await expect.poll(() => served.watches()).toMatchObject({ streams: 0, watchers: 0 });
 });
 
+test("a watch gets a deletion of more keys than a call can have arguments", async () => {
+  const count = 140_000;
+  for (let from = 0; from < count; from += 10_000) {
+    const success = Array.from({ length: 10_000 }, (_, at) => ({ ...put(0), key: `k${1e6 + from + at}`, value: "" }));
+    served.backend.apply([{ type: "txn", compare: [], success, failure: [] }]);
+  }
+  const watch = await watching({ fragment: true });
+  served.backend.apply([{ type: "deleteRange", key: "k", rangeEnd: "l", prevKv: false }]);
+  await watch.until(() => eventsIn(watch).at(-1)?.fragment === false);
+  expect(eventsIn(watch).reduce((sum, { events }) => sum + events.length, 0)).toBe(count);
+  watch.cancel();
+});
+
 test("fragments are small if requests have to be", async () => {
   await served.close();
   served = await serve({ maxRequestBytes: 10_000 });
