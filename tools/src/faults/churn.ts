@@ -23,23 +23,29 @@ const added = z.object({ member: z.object({ ID: z.string() }) });
 /** A member that was added, with its id in the API. */
 type Newcomer = { readonly name: string; readonly url: string; readonly ID: string };
 
-export async function changeMembers(
-  stage: Stage,
-  { whom, order, returns, ms }: Extract<Fault, { readonly type: "churn" }>,
-): Promise<void> {
+type Churn = Extract<Fault, { readonly type: "churn" }>;
+type LostDisk = Extract<Fault, { readonly type: "lostDisk" }>;
+
+export async function changeMembers(stage: Stage, { whom, order, ms }: Churn): Promise<void> {
+  await replace(stage, await memberOf(stage, whom), order, ms);
+}
+
+export async function loseDisk(stage: Stage, { whom, returns, ms }: LostDisk): Promise<void> {
   const { cluster, note } = stage;
   const old = await memberOf(stage, whom);
-  if (order === "lost") {
-    note(`${old} is lost with its disk`);
-    await cluster.kill(old);
-    rmSync(cluster.dataDirectory(old), { recursive: true });
-    if (returns) await returnWithoutData(stage, old);
-  }
-  if (order !== "newFirst") await remove(stage, old);
+  note(`${old} is lost with its disk`);
+  await cluster.kill(old);
+  rmSync(cluster.dataDirectory(old), { recursive: true });
+  if (returns) await returnWithoutData(stage, old);
+  await replace(stage, old, "oldFirst", ms);
+}
+
+async function replace(stage: Stage, old: string, order: Churn["order"], ms: number): Promise<void> {
+  if (order === "oldFirst") await remove(stage, old);
   const newcomer = await add(stage, old);
   await wait(ms);
   if (order === "newFirst") await remove(stage, old);
-  cluster.replace(old, newcomer.name);
+  stage.cluster.replace(old, newcomer.name);
   await checkQuorum(stage, newcomer);
 }
 

@@ -6,7 +6,7 @@ import { BUG_RUNS } from "./testing/bug-runs.ts";
 import { areFindable, possible, runShortly, seed, seekAll } from "./testing/short-run.ts";
 
 /** Those that concern all members, or need something of the machine. */
-const FAULTS: readonly FaultName[] = ["transfer", "power", "churn", "full", "clock"];
+const FAULTS: readonly FaultName[] = ["transfer", "power", "churn", "lostDisk", "full", "clock"];
 
 test("members without a bug pass all checks", async () => {
   const report = await runShortly(FAULTS.filter((name) => possible.includes(name)));

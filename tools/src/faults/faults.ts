@@ -1,6 +1,6 @@
 /** Injects each fault, waits, and ends it. */
 
-import { changeMembers } from "./churn.ts";
+import { changeMembers, loseDisk } from "./churn.ts";
 import { damageData } from "./damage.ts";
 import { fillDisk } from "./full-disk.ts";
 import { narrowLine } from "./narrow.ts";
@@ -35,6 +35,8 @@ export async function inflict(stage: Stage, fault: Fault): Promise<void> {
       return await restartAll(stage);
     case "churn":
       return await changeMembers(stage, fault);
+    case "lostDisk":
+      return await loseDisk(stage, fault);
     case "damage":
       return await damageData(stage, fault);
     case "full":

@@ -49,9 +49,9 @@ test("members have little memory if it is asked for, or if a bug needs it", () =
 });
 
 test("faults that a protocol does not allow are left out with a warning, or rejected if they were named", () => {
-  const faults = FAULT_NAMES.filter((name) => name !== "churn");
+  const faults = FAULT_NAMES.filter((name) => name !== "churn" && name !== "lostDisk");
   expect(readWords(["--protocol", "fixed-leader"], NOW, {})).toMatchObject({
-    warnings: ["churn is left out: the members of fixed-leader never change"],
+    warnings: ["churn", "lostDisk"].map((name) => `${name} is left out: the members of fixed-leader never change`),
     options: { protocol: "fixed-leader", faults },
   });
   expect(readWords(["--protocol", "fixed-leader", "--faults", "churn"], NOW, {})).toEqual({

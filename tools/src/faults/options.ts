@@ -197,8 +197,9 @@ function namedIn<Name extends string>(text: string, what: string, known: readonl
 /** The faults that a protocol does not allow. */
 function complaintsOf(protocol: string): Complaints {
   const { changesMembers, movesLeadership } = abilitiesOf(protocol);
+  const neverChange = (): string => `the members of ${protocol} never change`;
   return {
-    ...(changesMembers ? {} : { churn: () => `the members of ${protocol} never change` }),
+    ...(changesMembers ? {} : { churn: neverChange, lostDisk: neverChange }),
     ...(movesLeadership ? {} : { transfer: () => `${protocol} can't move leadership` }),
   };
 }

@@ -253,8 +253,8 @@ export const PLANTS: { readonly [name in PlantName]: Plant } = {
     load: ["registers"],
     // It shows only at a member that was added later: another check refuses those of the beginning.
     faults: [
-      { type: "churn", whom: 1, order: "newFirst", returns: false, ms: 100 },
-      { type: "churn", whom: 1, order: "lost", returns: true, ms: 500 },
+      { type: "churn", whom: 1, order: "newFirst", ms: 100 },
+      { type: "lostDisk", whom: 1, returns: true, ms: 500 },
     ],
     file: "admission/rules.ts",
     find: `return isOnly ? null : "otherDirectory";`,
@@ -264,7 +264,7 @@ export const PLANTS: { readonly [name in PlantName]: Plant } = {
     about: "a learner that is promoted gets no vote",
     judge: "quorum",
     load: ["registers"],
-    faults: [{ type: "churn", whom: 1, order: "oldFirst", returns: false, ms: 100 }],
+    faults: [{ type: "churn", whom: 1, order: "oldFirst", ms: 100 }],
     file: "server/reconfiguration.ts",
     find: "export function membershipOf(members: readonly Member[]): Membership {",
     replace: `const first = new Map();
@@ -276,7 +276,7 @@ export function membershipOf(listed) {
     about: "a member that is removed still counts for the quorum",
     judge: "quorum",
     load: ["registers"],
-    faults: [{ type: "churn", whom: 1, order: "lost", returns: false, ms: 100 }],
+    faults: [{ type: "lostDisk", whom: 1, returns: false, ms: 100 }],
     file: "server/reconfiguration.ts",
     find: "export function membershipOf(members: readonly Member[]): Membership {",
     replace: `const ever = new Map();

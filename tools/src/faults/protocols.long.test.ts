@@ -23,7 +23,7 @@ function lostLeaders(replacesLeader: boolean): readonly Fault[] {
 }
 
 /** Planned, where members can change. */
-const REPLACED_LEADER: Fault = { type: "churn", whom: "leader", order: "newFirst", returns: false, ms: 500 };
+const REPLACED_LEADER: Fault = { type: "churn", whom: "leader", order: "newFirst", ms: 500 };
 
 describe.concurrent.each(protocolNames.slice(1))("members with %s", (protocol) => {
   test("pass all checks when their leader is lost", async ({ expect }) => {

@@ -25,8 +25,8 @@ export type Damage =
 
 type DamagedFile = "data.mdb" | "journal-0" | "journal-1" | "member.json";
 
-/** How a member is replaced: the new one comes first, the old one goes first, or the old one is lost with its disk. */
-type Order = "newFirst" | "oldFirst" | "lost";
+/** How a member is replaced: the new one comes first, or the old one goes first. */
+type Order = "newFirst" | "oldFirst";
 
 /** Times are in milliseconds. */
 export type Fault =
@@ -40,14 +40,9 @@ export type Fault =
   /** Transfers leadership to the first of two places that does not lead already. */
   | { readonly type: "transfer"; readonly places: readonly number[] }
   | { readonly type: "rolling" }
-  /** `returns`: a member that is lost with its disk is started without its data first. */
-  | {
-      readonly type: "churn";
-      readonly whom: Whom;
-      readonly order: Order;
-      readonly returns: boolean;
-      readonly ms: number;
-    }
+  | { readonly type: "churn"; readonly whom: Whom; readonly order: Order; readonly ms: number }
+  /** `returns`: the member is started without its data before it is replaced. */
+  | { readonly type: "lostDisk"; readonly whom: Whom; readonly returns: boolean; readonly ms: number }
   | { readonly type: "damage"; readonly whom: Whom; readonly damage: Damage; readonly file: DamagedFile }
   /** `roomBytes` is the remaining space; `again` tells whether the member is started again while the disk is full. */
   | {
@@ -132,7 +127,12 @@ const PLANS: { readonly [name in FaultName]: Plan<Extract<Fault, { readonly type
   churn: (random, size) => ({
     type: "churn",
     whom: whom(random, size),
-    order: random.pick<Order>(["newFirst", "oldFirst", "lost"]),
+    order: random.pick<Order>(["newFirst", "oldFirst"]),
+    ms: aWhile(random),
+  }),
+  lostDisk: (random, size) => ({
+    type: "lostDisk",
+    whom: whom(random, size),
     returns: random.chance(50),
     ms: aWhile(random),
   }),

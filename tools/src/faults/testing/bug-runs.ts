@@ -1,11 +1,14 @@
 import type { PlantName } from "../plants.ts";
 
-/** The bugs of each test run. Those in one run have different checks, and do not hide each other. */
+/**
+ * The bugs of each test run. None may set off the check of another in its run, or that one would count as found: `dividedTransactions`
+ * does so for `cutValues`.
+ */
 export const BUG_RUNS: readonly (readonly PlantName[])[] = [
   ["noSync", "lostEvents", "shortLeases", "hastySends"],
   ["staleReads", "unequalStores", "noDatabaseSync", "wallLeases", "earlyProgress", "skippedKeys"],
-  ["dividedTransactions", "staleVersions", "skippedHistory", "cutValues", "ignoredSessions"],
-  ["unflushedFiles", "repeatedSends", "forgivenLoss"],
+  ["staleVersions", "skippedHistory", "cutValues", "ignoredSessions"],
+  ["unflushedFiles", "repeatedSends", "forgivenLoss", "dividedTransactions"],
 ];
 
 /** These runs mostly wait, for a slow disk or for what never happens, so they can take place beside others. */
