@@ -17,11 +17,14 @@ function listedFor(path) {
 const methodName = ({ type, name }) => `this.${type === "PrivateIdentifier" ? "#" : ""}${name}`;
 const isFunction = (node) => /Function(Expression|Declaration)$/.test(node?.type ?? "");
 
+/** An arrow function in an object is none: its `this` is not that object. */
+const isMember = ({ type, method }) => type === "MethodDefinition" || type === "PropertyDefinition" || method === true;
+
 /** The name under which others call a function, or null if it has none. */
 function nameOf({ type, id, parent }) {
   if (type === "FunctionDeclaration") return id?.name ?? null;
   if (parent.type === "VariableDeclarator") return parent.id.name ?? null;
-  return parent.type === "MethodDefinition" ? methodName(parent.key) : null;
+  return isMember(parent) ? methodName(parent.key) : null;
 }
 
 /** Methods of lists that call their argument at once. Most other callbacks run later, on a stack of their own. */

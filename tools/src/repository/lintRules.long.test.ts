@@ -115,12 +115,17 @@ test("clocks, randomness and console are allowed outside the shipping source of 
 
 test("a list spread into arguments is rejected where it may be long", () => {
   const source = "export const highest = (values: readonly number[]): number => Math.max(...values);";
-  const shipped = ["packages/checker/src/diagram/a.ts", "packages/core/src/raft/a.ts", "packages/node/src/a.ts"];
-  const broken = brokenRules(
-    Object.fromEntries([...shipped, "packages/node/src/a.test.ts"].map((file) => [file, source])),
-  );
+  const rejected = {
+    "packages/checker/src/diagram/a.ts": source,
+    "packages/checker/src/explore/b.tsx": source,
+    "packages/core/src/raft/a.ts": source,
+    "packages/node/src/a.ts": source,
+    "packages/node/src/applied.ts": source.replace("(...values)", ".apply(Math, values)"),
+  };
+  const broken = brokenRules({ ...rejected, "packages/node/src/a.test.ts": source });
 
-  expect([...broken].filter(([, rules]) => rules.includes("spread(arguments)")).map(([file]) => file)).toEqual(shipped);
+  const files = [...broken].filter(([, rules]) => rules.includes("spread(arguments)")).map(([file]) => file);
+  expect(files).toEqual(Object.keys(rejected));
 });
 
 test("recursion is rejected unless its bound is listed, and so is a listed bound without recursion", () => {
@@ -128,6 +133,8 @@ test("recursion is rejected unless its bound is listed, and so is a listed bound
     "packages/core/src/direct.ts": "export function a(): void { a(); }",
     "packages/node/src/mutual.ts": "export const a = (): void => b(); function b(): void { a(); }",
     "packages/node/src/method.ts": "export class A { a(): void { this.#b(); } #b(): void { this.a(); } }",
+    "packages/node/src/field.ts": "export class A { a = (): void => this.a(); }",
+    "packages/node/src/object.ts": "export const o = { a(): void { this.a(); } };",
     "packages/node/src/passed.ts": "export function a(): void { [1].map(a); }",
     "packages/node/src/within.ts": "export function a(): void { [1].some(() => a()); }",
     "packages/core/src/plain/same.ts":
@@ -138,6 +145,7 @@ test("recursion is rejected unless its bound is listed, and so is a listed bound
     ...rejected,
     "packages/core/src/plain/size.ts": "export function sizeOf(): void { sizeOf(); }",
     "packages/node/src/later.ts": "export function a(): void { setTimeout(() => a()); }",
+    "packages/node/src/passed-on.ts": "export class A { a(): void {} b = { a: (): void => this.a() }; }",
     "packages/node/src/private.ts": "export class A { a(): void { this.#a(); } #a(): void {} }",
   });
 
