@@ -2,7 +2,7 @@
 
 import type { NodeId, Signature } from "@quorate/core";
 import type { Conditions } from "../cluster/budgets.ts";
-import type { Client, Cluster, Envelope } from "../cluster/cluster.ts";
+import type { Client, Cluster, Envelope, Network } from "../cluster/cluster.ts";
 import type { Local } from "../cluster/local.ts";
 import type { ClusterSystem } from "../cluster/system.ts";
 import type { Cursor } from "../engine/frontier.ts";
@@ -36,8 +36,8 @@ export class ClusterPlaces implements Places {
 
   /** @throws TypeError if the declaration does not fit the cluster */
   constructor(system: ClusterSystem, { interchangeable, sets = [] }: Symmetry) {
-    const { clients = {}, persistence = "synchronous", faults = {}, synchrony, timeouts } = system.options;
-    const { mayCrash = system.nodeNames } = faults;
+    const { clients = {}, persistence = "synchronous", faults = {}, network, synchrony, timeouts } = system.options;
+    const { mayCrash = system.nodeNames, byzantine = [] } = faults;
     this.sets = sets;
     this.#system = system;
     this.slots = system.slots;
@@ -50,9 +50,10 @@ export class ClusterPlaces implements Places {
     }
     this.permutations = new Permutations(interchangeable, (names) => {
       const lengths = synchrony?.timers ?? {};
-      const keepsCrashes = mayCrash.every((node) => mayCrash.includes(names.get(node) ?? node));
+      const keepsFaults =
+        keepsNodes(mayCrash, names) && keepsNodes(byzantine, names) && keepsCut(network?.cut ?? [], names);
       const keepsTimers = isEqual(renamed(lengths, names), lengths) && keepsBudgets(timeouts, names);
-      return this.#keepsClients(clients, names) && keepsCrashes && keepsTimers;
+      return this.#keepsClients(clients, names) && keepsFaults && keepsTimers;
     });
   }
 
@@ -150,6 +151,16 @@ export class ClusterPlaces implements Places {
       );
     });
   }
+}
+
+/** Whether each of these nodes becomes one of them. */
+function keepsNodes(nodes: readonly string[], names: Permutation): boolean {
+  return nodes.every((node) => nodes.includes(names.get(node) ?? node));
+}
+
+/** Whether each cut link becomes a cut link. A link is cut in both directions, so the order in a pair means nothing. */
+function keepsCut(cut: NonNullable<Network["cut"]>, names: Permutation): boolean {
+  return cut.every((pair) => cut.some((other) => pair.every((node) => other.includes(names.get(node) ?? node))));
 }
 
 /** Whether each timer becomes one that may fire as often. A timer without a budget never fires, so no step would show it. */

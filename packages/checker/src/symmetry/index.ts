@@ -21,7 +21,7 @@ import { Twins } from "./twins.ts";
 
 const NO_NAMES = "symmetry.interchangeable has no list of two names or more";
 const NO_EXCHANGE =
-  "a client would make other requests, or to other nodes, or other nodes could crash, or timers would have other lengths or budgets, whichever names are exchanged";
+  "a client would make other requests, or to other nodes, or other nodes could crash or be byzantine, or other links would be cut, or timers would have other lengths or budgets, whichever names are exchanged";
 
 /** Explores one state in place of all that differ only in interchangeable names. */
 export class SymmetryReduction {
