@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { EXIT } from "./exit.ts";
 import { judge } from "./expectation.ts";
+import { parseManifest } from "./manifest.ts";
 import { model, value } from "./model/model.ts";
 import { run } from "./run.ts";
 import type { RunLimits, RunResult } from "./run.ts";
@@ -45,6 +46,53 @@ describe("without an expectation", () => {
   test("a goal never reached", async () => {
     const differences = ["atGoal was never reached"];
     expect(judge(await count({ goal: 9 }), null)).toEqual({ exitCode: EXIT.expectation, differences });
+  });
+});
+
+describe("with an expectation of `bounded`", () => {
+  /** Each try may succeed, and the third does. The constraint allows `triesMax` tries that fail. */
+  function tries(triesMax: number): Promise<RunResult> {
+    const subject = model(
+      { failed: value<number>(0), isDone: value<boolean>(false) },
+      {
+        actions: (action) => ({
+          fail: action(({ failed, isDone }) => (isDone || failed === 2 ? undefined : { failed: failed + 1 })),
+          succeed: action(() => ({ isDone: true })),
+        }),
+        fairness: { succeed: "weak" },
+        constraint: ({ failed }) => failed <= triesMax,
+        eventually: { ends: ({ isDone }) => isDone },
+      },
+    );
+    return run(subject);
+  }
+  const fine = { exitCode: EXIT.ok, differences: [] };
+
+  test("false fails if the bounds cut a run short, also in a reduced search", async () => {
+    const result = await tries(1);
+    const differences = ["ends holds only in the runs that the model's bounds allow to go on, and should hold in all"];
+    const reduced: RunResult = { ...result, reduction: { on: ["dead messages"], off: [], isCounted: false } };
+    for (const one of [result, reduced]) {
+      expect(judge(one, { ...holds, bounded: false })).toEqual({ exitCode: EXIT.expectation, differences });
+    }
+    expect(judge(result, { ...holds, bounded: true })).toEqual(fine);
+    expect(judge(result, holds)).toEqual(fine);
+  });
+
+  test("true fails if they cut none", async () => {
+    const result = await tries(2);
+    const differences = ["bounded is false, and should be true"];
+    expect(judge(result, { ...holds, bounded: true })).toEqual({ exitCode: EXIT.expectation, differences });
+    expect(judge(result, { ...holds, bounded: false })).toEqual(fine);
+  });
+
+  test("a manifest may have it with the verdict `holds` only", () => {
+    const read = (expectation: object): unknown => {
+      const only = { about: "", parameters: {}, gate: false, expect: expectation };
+      return parseManifest(JSON.stringify({ source: "", models: { only } })).models["only"]?.expect;
+    };
+    expect(read({ ...holds, bounded: false })).toEqual({ ...holds, bounded: false });
+    expect(() => read({ ...breaks("ends"), bounded: false })).toThrow("`bounded` goes only with the verdict `holds`");
   });
 });
 

@@ -38,6 +38,7 @@ export function judge(result: RunResult, given: Expectation | null): Outcome {
       ];
     }),
     ...(expect?.property !== undefined && !isBroken ? [notBroken(expect.property, result)] : []),
+    ...boundsDifferences(result, expect?.bounded),
     ...countsOf(result, isBroken).flatMap((count) => {
       const expected = expect?.[count];
       return expected === undefined || expected === result[count]
@@ -51,6 +52,16 @@ export function judge(result: RunResult, given: Expectation | null): Outcome {
 /** Whether the manifest has counts of a reduced search that this one was not compared with, since its options change them. */
 export function skipsReducedCounts(result: RunResult, expect: Expectation | null): boolean {
   return expect?.reduced !== undefined && countsOf(result, false).length === 0;
+}
+
+function boundsDifferences({ properties }: RunResult, expected: boolean | undefined): readonly string[] {
+  if (expected === undefined) return [];
+  const bounded = properties.filter(({ isBounded }) => isBounded === true);
+  if (expected) return bounded.length > 0 ? [] : ["bounded is false, and should be true"];
+  // A property that was never reached is reported as that.
+  return bounded
+    .filter(({ verdict }) => verdict === "holds")
+    .map(({ name }) => `${name} holds only in the runs that the model's bounds allow to go on, and should hold in all`);
 }
 
 function notBroken(property: string, { properties }: RunResult): string {
@@ -77,6 +88,6 @@ function countsOf(result: RunResult, isBroken: boolean): readonly ("distinct" | 
   return isBroken && (result.workers > 1 || isVariant) ? ["depth"] : ["distinct", "generated", "depth"];
 }
 
-function withReducedCounts({ verdict, property, reduced }: Expectation): Expectation {
-  return { verdict, property, ...reduced };
+function withReducedCounts({ verdict, property, bounded, reduced }: Expectation): Expectation {
+  return { verdict, property, bounded, ...reduced };
 }

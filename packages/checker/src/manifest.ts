@@ -8,6 +8,12 @@ export interface Expectation {
   readonly verdict: "holds" | "violated";
   /** The property that must break if the verdict is `violated`. */
   readonly property?: string | undefined;
+  /**
+   * For the verdict `holds`: whether some property holds only in the runs that the model's bounds allow to go on, see
+   * `PropertyResult.isBounded`. With false, the model fails once a constraint or a timer's budget leaves a run unjudged. If absent, it is
+   * not checked.
+   */
+  readonly bounded?: boolean | undefined;
   readonly distinct?: number | undefined;
   readonly generated?: number | undefined;
   readonly depth?: number | undefined;
@@ -43,6 +49,7 @@ const expectation: z.ZodType<Expectation> = z
   .strictObject({
     verdict: z.enum(["holds", "violated"]),
     property: z.string().optional(),
+    bounded: z.boolean().optional(),
     distinct: count.optional(),
     generated: count.optional(),
     depth: count.optional(),
@@ -50,6 +57,9 @@ const expectation: z.ZodType<Expectation> = z
   })
   .refine(({ verdict, property }) => (verdict === "violated") === (property !== undefined), {
     error: "`property` goes with the verdict `violated`, and only with it",
+  })
+  .refine(({ verdict, bounded }) => verdict === "holds" || bounded === undefined, {
+    error: "`bounded` goes only with the verdict `holds`",
   });
 
 const GATE_NEEDS = "a gate model needs this; until it is known, set `gate` to false";
