@@ -34,13 +34,38 @@ export interface Comparison {
  * @throws Error if the results differ
  */
 export function compareReduced(subject: Cluster, statesMax: number, withSymmetry = true): Comparison | null {
+  const full = searchInFull(subject, statesMax);
+  return full === null ? null : compareWithFull(subject, full, { withSymmetry });
+}
+
+/** Explores a cluster without reductions. Null if it has more than `statesMax` states. */
+export function searchInFull(subject: Cluster, statesMax: number): Explorer | null {
   const full = new Explorer(systemOf(subject), { statesMax });
   while (!full.done) full.advance(100);
-  if (full.ending?.type === "limit") return null;
+  return full.ending?.type === "limit" ? null : full;
+}
+
+interface ComparisonOptions {
+  /** Whether a declared symmetry is used, too. */
+  readonly withSymmetry: boolean;
+  /** Whether a function that throws is a result, which both searches must find after as many steps. By default its error is thrown. */
+  readonly mayThrow?: boolean;
+}
+
+/**
+ * Explores a cluster reduced, and compares that with its finished full search. Null if it declares a symmetry that is refused.
+ *
+ * @throws Error if the results differ
+ */
+export function compareWithFull(
+  subject: Cluster,
+  full: Explorer,
+  { withSymmetry, mayThrow = false }: ComparisonOptions,
+): Comparison | null {
   const { reduction, explorer } = searchReduced(subject, withSymmetry);
   const { ending } = explorer;
   if (ending?.type === "failed" && ending.error instanceof AsymmetryError) return null;
-  const [expected, found] = [verdictOf(full), verdictOf(reduction.findings(explorer))];
+  const [expected, found] = [verdictOf(full, mayThrow), verdictOf(reduction.findings(explorer), mayThrow)];
   if (JSON.stringify(expected) !== JSON.stringify(found)) {
     throw new Error(`the full search found ${JSON.stringify(expected)}, the reduced one ${JSON.stringify(found)}`);
   }
@@ -76,8 +101,11 @@ export function searchReduced(subject: Cluster, withSymmetry = true): { reductio
   return { reduction, explorer };
 }
 
-function verdictOf({ ending, reached }: Pick<Explorer, "ending" | "reached">): Verdict {
-  if (ending?.type === "failed") throw ending.error;
+function verdictOf({ ending, reached }: Pick<Explorer, "ending" | "reached">, mayThrow: boolean): Verdict {
+  if (ending?.type === "failed") {
+    if (!mayThrow) throw ending.error;
+    return { violated: "totality", violatedAt: ending.path.length, reached: {} };
+  }
   const violated = ending?.type === "violated" ? ending : null;
   const lengths = [...reached].map(([name, path]) => [name, path.length] as const).sort(([a], [b]) => (a < b ? -1 : 1));
   return {
