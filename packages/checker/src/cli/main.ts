@@ -41,7 +41,9 @@ Exit codes:
   150 a spec could not be loaded               153 system error`;
 
 /** The commands that do several models or mutants; the gate is the program itself. */
-const DIVISIBLE: readonly string[] = ["npx quorate-check", "run", "mutants"];
+const WITH_MODELS: readonly string[] = ["npx quorate-check", "run", "mutants"];
+/** The commands whose work can be divided among machines. */
+const DIVISIBLE: readonly string[] = [...WITH_MODELS, "simulate"];
 
 const program = new Command("npx quorate-check")
   .description("Explores every state of bounded models of protocols and checks their properties.")
@@ -52,7 +54,7 @@ const program = new Command("npx quorate-check")
   .configureHelp({ showGlobalOptions: true })
   .helpCommand("help [command]", "show a command's arguments and flags")
   .addOption(new Option("--specs <folder>", "folder of the specs (default: the folder specs, here or above)"))
-  .option("--shard <part/parts>", "do only this part of all models and mutants, for example 2/5", readShard)
+  .option("--shard <part/parts>", "do only this part of all models, mutants or random runs, for example 2/5", readShard)
   .option(
     "--grep <pattern>",
     "do only the gate's models and mutants whose names match this regular expression",
@@ -65,7 +67,7 @@ const program = new Command("npx quorate-check")
     const { shard, results, full, grep, junit } = command.optsWithGlobals<GateOptions>();
     rejectInputAsOutput(command.optsWithGlobals<OutputFiles>(), command.name(), command.args);
     if (command.opts<{ json?: true }>().json) logToStderr();
-    if (junit !== undefined && ![...DIVISIBLE, "merge"].includes(command.name())) {
+    if (junit !== undefined && ![...WITH_MODELS, "merge"].includes(command.name())) {
       throw new UserError(EXIT.usage, `--junit is for the gate, run, mutants and merge, not for ${command.name()}.`);
     }
     if ((full ?? grep) !== undefined && command !== program) {
@@ -74,7 +76,7 @@ const program = new Command("npx quorate-check")
     if ((shard === undefined && results === undefined) || DIVISIBLE.includes(command.name())) return;
     throw new UserError(
       EXIT.usage,
-      `--shard and --results are for the gate, run and mutants, not for ${command.name()}.`,
+      `--shard and --results are for the gate, run, simulate and mutants, not for ${command.name()}.`,
     );
   })
   .addHelpText(
@@ -154,7 +156,7 @@ program
   .description("random runs of one model, for a state space that no search ends; finds bugs and proves nothing")
   .argument("<spec[:model]...>", "a name from `npx quorate-check list`, or the path of a .ts file")
   .option("--set <name=value>", "set one or more parameters", collect)
-  .option("--runs <n>", "stop after this many runs", positive)
+  .option("--runs <n>", "stop after this many runs; with --shard, of all parts together", positive)
   .option("--max-depth <n>", "end each run after this many states (default: 501)", positive)
   .option("--time-limit <duration>", "stop after, for example, 60s, 5m or 1h (default without --runs: 60s)", duration)
   .option("--seed <n>", "of the first run; each further run has the next number (default: 0)", natural)
@@ -168,10 +170,15 @@ program
     `
 Examples:
   npx quorate-check simulate raft/crash-recovery --set nodes=5 --time-limit 5m
-  npx quorate-check simulate ./my-spec.ts --runs 100000`,
+  npx quorate-check simulate ./my-spec.ts --runs 100000
+
+On several machines, give each the same flags. Each part has its own seeds, and the whole time limit:
+  npx quorate-check simulate ./my-spec.ts --time-limit 1h --shard 1/2 --results one.json
+  npx quorate-check simulate ./my-spec.ts --time-limit 1h --shard 2/2 --results two.json
+  npx quorate-check merge one.json two.json`,
   )
   .action(async (words: string[], _options, command: Command) =>
-    finish(await simulateCommand(words, command.optsWithGlobals<SimulateOptions>())),
+    finishSaving(command.optsWithGlobals<SimulateOptions>(), (options) => simulateCommand(words, options)),
   );
 
 program

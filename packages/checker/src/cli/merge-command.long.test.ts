@@ -64,7 +64,7 @@ test("a file that has no results, and a command without parts, are refused", asy
   ];
   expect(merge.stderr).toContain("package.json has no results of quorate-check");
   expect(merge.code).toBe(EXIT.load);
-  expect(list.stderr).toContain("--shard and --results are for the gate, run and mutants, not for list.");
+  expect(list.stderr).toContain("--shard and --results are for the gate, run, simulate and mutants, not for list.");
   expect(list.code).toBe(EXIT.usage);
 });
 

@@ -12,6 +12,8 @@ import type { ShardOptions, ShardResults, WorkResult } from "../gate/shard.ts";
 import { writeJunit } from "../ci/junit.ts";
 import { selectionText, withMissing } from "../ci/outcome.ts";
 import { readJsonText } from "../json-file.ts";
+import { joinedSimulationText } from "../report/simulation.ts";
+import { mixedTimeLimits, rejectOtherSimulations } from "../simulation/parts.ts";
 
 /** A file that names more pieces of work is damaged. */
 const SIZE_MAX = 1_000_000;
@@ -55,6 +57,16 @@ const table = z
   })
   .exactOptional();
 
+const simulation = z
+  .object({
+    model: z.string(),
+    seed: z.int(),
+    runs: z.int().nullable(),
+    maxDepth: z.int(),
+    timeLimit: z.number().nullable(),
+  })
+  .exactOptional();
+
 const schema: z.ZodType<ShardResults> = z.object({
   format: z.literal(FORMAT),
   part: z.int().positive(),
@@ -64,11 +76,14 @@ const schema: z.ZodType<ShardResults> = z.object({
   files: z.record(z.string(), z.string()).exactOptional(),
   flags: z.array(z.string()).exactOptional(),
   grep: z.array(z.string()).exactOptional(),
+  simulation,
   isUnloaded: z.literal(true).exactOptional(),
   loadErrors: z.record(z.string(), z.string()).exactOptional(),
   size: z.int().nonnegative().max(SIZE_MAX),
   seconds: z.number(),
-  results: z.array(z.object({ index: z.int(), exitCode, report: z.string(), outcome, table })),
+  results: z.array(
+    z.object({ index: z.int(), exitCode, report: z.string(), outcome, table, runs: z.int().exactOptional() }),
+  ),
 });
 
 export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOptions, "junit"> = {}): ExitCode {
@@ -87,6 +102,7 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   const faults = given.filter((part) => !all.includes(part)).flatMap((part) => part.results);
   const [first, ...others] = all;
   if (first === undefined) throw new UserError(EXIT.usage, "No file of results is named.");
+  rejectOtherSimulations(loaded);
   for (const { file, whole, parts } of others) {
     if (whole !== first.whole || parts !== first.parts) {
       const why = `${file} and ${first.file} are not parts of the same whole`;
@@ -107,7 +123,8 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     console.report("");
     reportMatrix(console, whole);
   }
-  for (const text of [...mixedFlags(loaded), ...staleParts(all)]) console.note(`quorate-check: warning: ${text}`);
+  for (const text of [...mixedFlags(loaded), ...mixedTimeLimits(loaded), ...staleParts(all)])
+    console.note(`quorate-check: warning: ${text}`);
   const codes = results.map((result) => result.exitCode);
   const outcomes = results.flatMap((result) => result.outcome ?? []);
   const cases = [...withMissing(outcomes, first.size), ...faults.flatMap((fault) => fault.outcome ?? [])];
@@ -126,11 +143,14 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
     return gravest([code, EXIT.incomplete]);
   }
   const machines = new Set(all.map(({ part }) => part)).size;
+  const effort = `in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}`;
+  if (first.simulation !== undefined) {
+    console.report(`\n${joinedSimulationText(console, results, code, effort)}`);
+    return code;
+  }
   const otherwise = code === EXIT.incomplete ? yellow("Not all searches have ended") : red("Not all hold");
   const verdict = code === EXIT.ok ? green("All hold") : otherwise;
-  console.report(
-    `\n${verdict}: ${good} of ${first.size} came out as expected, in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}.`,
-  );
+  console.report(`\n${verdict}: ${good} of ${first.size} came out as expected, ${effort}.`);
   if (first.grep !== undefined) console.report(selectionText(first.grep));
   return code;
 }

@@ -45,6 +45,7 @@ import { continuationLines } from "./continuation.ts";
 import { savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
 import { reportSaved, saveTraces, shareTraceFolder } from "./traces.ts";
+import { userErrorAsResult } from "./user-error.ts";
 import { separateWords } from "./words.ts";
 
 export interface RunOptions extends ShardOptions, PictureOptions {
@@ -128,12 +129,6 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   }
   await run.close();
   return gravest(codes);
-}
-
-/** As in the gate, a fault of one model must not hide the results of all others. */
-function userErrorAsResult(error: unknown): UserError {
-  if (error instanceof UserError) return error;
-  throw error;
 }
 
 /** @throws UserError if the options don't fit each other or the models */

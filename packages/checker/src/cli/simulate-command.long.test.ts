@@ -1,6 +1,10 @@
-import { afterAll, expect, test } from "vitest";
+import { join } from "node:path";
+import { stripVTControlCharacters } from "node:util";
+import { afterAll, expect, test, vi } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
+import type { Ended } from "../testing/workplace.ts";
 import { EXIT } from "../exit.ts";
+import { mergeCommand } from "./merge-command.ts";
 
 const workplace = new Workplace();
 afterAll(() => workplace.remove());
@@ -64,3 +68,51 @@ test.skipIf(process.platform === "win32")("Ctrl-C before the first step is not a
   expect(stdout).toContain("Incomplete: it was stopped before the first step.");
   expect(code).toBe(EXIT.incomplete);
 });
+
+test("parts make their own runs, and merge joins them, names a missing one, and exits as the worst", async () => {
+  // Of the seeds from 12 to 16, only the last gives a run that breaks the property.
+  workplace.write(
+    "dice.ts",
+    `import { model, spec, value } from "@quorate/checker";
+    const actions = (action) => ({ roll: action({ face: [1, 2, 3, 4, 5, 6] }, (s, { face }) => (s.face === 0 ? { face } : undefined)) });
+    const build = () => model({ face: value(0) }, { actions, always: { isOther: (s) => s.face !== 6 }, deadlock: "allowed" });
+    export default spec({ about: "One roll of a die.", build });`,
+  );
+  const part = (number: number): Promise<Ended> =>
+    workplace.check(
+      "simulate",
+      "dice.ts",
+      "--seed",
+      "12",
+      "--runs",
+      "5",
+      "--json",
+      "--shard",
+      `${number}/2`,
+      "--results",
+      `${number}.json`,
+    );
+  const [one, two] = await Promise.all([part(1), part(2)]);
+  expect([one.code, two.code]).toEqual([EXIT.ok, EXIT.safety]);
+  expect(JSON.parse(one.stdout)).toMatchObject({ verdict: "incomplete", runs: 3 });
+  expect(JSON.parse(two.stdout)).toMatchObject({ verdict: "violated", runs: 1, seed: 16 });
+  const whole = merged("2.json", "1.json");
+  expect(whole.report).toContain("Saved as traces/dice-custom-isOther.part-2.itf.json");
+  expect(whole.report).toContain("npx quorate-check simulate dice.ts --seed 16 --runs 1\n");
+  expect(whole.report).toContain("Failed in part 2 of 2: 4 runs ended");
+  expect(whole.code).toBe(EXIT.safety);
+  expect(merged("1.json")).toEqual({ code: EXIT.incomplete, report: expect.stringContaining("without part 2") });
+  workplace.write("deeper.json", workplace.read("2.json").replace(`"maxDepth":501`, `"maxDepth":900`));
+  expect(() => merged("1.json", "deeper.json")).toThrow("--max-depth: 900 and 501");
+});
+
+/** Runs `merge` in this process, since a start of the command takes a second. */
+function merged(...files: readonly string[]): { readonly code: number; readonly report: string } {
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  try {
+    const code = mergeCommand(files.map((file) => join(workplace.folder, file)));
+    return { code, report: stripVTControlCharacters(write.mock.calls.map(([text]) => String(text)).join("")) };
+  } finally {
+    write.mockRestore();
+  }
+}

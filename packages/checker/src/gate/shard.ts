@@ -1,6 +1,6 @@
 /**
- * Divides models and mutants among machines. Each machine does one part and saves its results, and `quorate-check merge` joins
- * them.
+ * Divides models, mutants and random runs among machines. Each machine does one part and saves its results, and
+ * `quorate-check merge` joins them.
  */
 
 import { createHash } from "node:crypto";
@@ -22,6 +22,7 @@ import { writeJunit } from "../ci/junit.ts";
 import { isGood, withMissing } from "../ci/outcome.ts";
 import type { Outcome } from "../ci/outcome.ts";
 import { makeFolder } from "../folders.ts";
+import type { SimulationSettings } from "../simulation/parts.ts";
 
 /** One of several parts, counted from 1. */
 export interface Shard {
@@ -37,12 +38,13 @@ export interface ShardOptions {
   readonly continue?: true;
   readonly full?: true;
   readonly grep?: readonly RegExp[];
+  readonly simulation?: SimulationSettings;
 }
 
 /** With these flags, a model may fail that passes without them. */
 const STRICT_FLAGS = ["continue", "full"] as const;
 
-/** A model or a mutant: its name, and roughly how long it takes, in transitions. */
+/** A model, a mutant or a part of a simulation: its name, and roughly how long it takes, in transitions. */
 export interface Work {
   readonly title: string;
   readonly cost: number;
@@ -67,6 +69,8 @@ export interface WorkResult {
   readonly outcome?: Outcome;
   /** Its cell, if the model is part of a matrix. Earlier versions did not save it. */
   readonly table?: Table;
+  /** The number of random runs that ended, if it is a part of a simulation. */
+  readonly runs?: number;
 }
 
 /** The content of a file of results. */
@@ -82,6 +86,8 @@ export interface ShardResults extends Shard {
   readonly flags?: readonly string[];
   /** The patterns of `--grep`, if it had any. */
   readonly grep?: readonly string[];
+  /** Set if it is a part of a simulation. */
+  readonly simulation?: SimulationSettings;
   /** Set if the part could not load its work. Its only result is that error, and it says nothing about the whole. */
   readonly isUnloaded?: true;
   /** The errors of specs that this machine could not load, by their names, also if another part has to report them. */
@@ -105,6 +111,8 @@ export interface Verdict {
   /** Sentences on runs that were not judged. */
   readonly notes?: readonly string[];
   readonly warnings?: readonly string[];
+  /** The number of random runs that ended. */
+  readonly runs?: number;
   /** Draws the counterexample, if it has one. */
   readonly draw?: (() => Promise<Diagram>) | null;
 }
@@ -183,6 +191,7 @@ export class ShardRun {
   readonly #sources: Sources | null;
   readonly #flags: readonly string[];
   readonly #grep: readonly string[];
+  readonly #simulation: SimulationSettings | null;
   readonly #started = performance.now();
   readonly #results: WorkResult[] = [];
   /** Drawings of counterexamples by the titles of their work. */
@@ -256,6 +265,7 @@ export class ShardRun {
     this.#sources = sources;
     this.#flags = STRICT_FLAGS.filter((flag) => options[flag] === true);
     this.#grep = options.grep?.map(({ source }) => source) ?? [];
+    this.#simulation = options.simulation ?? null;
     this.indices = workOf(all, shard);
     this.console = { ...console, report: (line) => this.#report(console, line) };
     // Better now than after hours of work. Neither file loses its content if the other can't be written.
@@ -279,7 +289,7 @@ export class ShardRun {
   /** Everything reported since the last call belongs to this piece of work. */
   end(
     index: number,
-    { exitCode, reason, seconds, notes = [], warnings = [], draw = null }: Verdict,
+    { exitCode, reason, seconds, notes = [], warnings = [], runs, draw = null }: Verdict,
     table?: Table,
   ): void {
     const { title, spec, file } = this.#all[index] as Work;
@@ -287,7 +297,8 @@ export class ShardRun {
     this.#lines = [];
     const noted = { ...(notes.length === 0 ? {} : { notes }), ...(warnings.length === 0 ? {} : { warnings }) };
     const outcome = { spec, file: relative(".", file), title, exitCode, seconds, reason, report, ...noted };
-    this.#results.push({ index, exitCode, report, outcome, ...(table === undefined ? {} : { table }) });
+    const more = { ...(table === undefined ? {} : { table }), ...(runs === undefined ? {} : { runs }) };
+    this.#results.push({ index, exitCode, report, outcome, ...more });
     if (exitCode !== EXIT.ok && isGitHub(process.env)) {
       this.console.note(annotationOf(outcome, process.env));
       if (draw !== null) this.#drawings.set(title, draw);
@@ -341,6 +352,7 @@ export class ShardRun {
       ...(errors.length === 0 ? {} : { loadErrors: Object.fromEntries(errors) }),
       flags: this.#flags,
       ...(this.#grep.length === 0 ? {} : { grep: this.#grep }),
+      ...(this.#simulation === null ? {} : { simulation: this.#simulation }),
       size: this.#all.length,
       seconds: Math.round((performance.now() - this.#started) / 1000),
       results: this.#results,

@@ -2,6 +2,9 @@
 
 import type { Console } from "./console.ts";
 import { count } from "./console.ts";
+import { EXIT } from "../exit.ts";
+import type { ExitCode } from "../exit.ts";
+import type { WorkResult } from "../gate/shard.ts";
 import { isAboutRuns, keyOf } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import type { SimulationResult } from "../simulation/simulate.ts";
@@ -44,6 +47,30 @@ export function reportSimulation(console: Console, result: SimulationResult, com
     isShortened ? `Shortened from a run of ${count(found.steps)} steps. To repeat it:` : "To repeat the run:",
   );
   console.report(`  ${command} --seed ${found.seed} --runs 1`);
+}
+
+/**
+ * The end of `merge`'s report, if all parts of a simulation have a result. It never says that properties hold.
+ *
+ * @param effort the time and the number of machines, in words
+ */
+export function joinedSimulationText(
+  { colors }: Console,
+  results: readonly WorkResult[],
+  code: ExitCode,
+  effort: string,
+): string {
+  const runs = results.reduce((sum, result) => sum + (result.runs ?? 0), 0);
+  const total = `${count(runs)} runs ended, ${effort}.`;
+  if (code === EXIT.ok) {
+    return `${colors.green("No unexpected violation")}: ${total} That proves nothing about the states that these runs did not reach.`;
+  }
+  const parts = results
+    .filter(({ exitCode }) => exitCode === code || (exitCode !== EXIT.ok && exitCode !== EXIT.incomplete))
+    .map(({ index }) => index + 1);
+  const which = `part ${parts.join(", ")} of ${results.length}`;
+  if (code === EXIT.incomplete) return `${colors.yellow(`Incomplete, ${which} stopped early`)}: ${total}`;
+  return `${colors.red(`Failed in ${which}`)}: ${total}`;
 }
 
 function unknownText(kind: PropertyKind): string {

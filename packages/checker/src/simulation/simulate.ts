@@ -69,7 +69,7 @@ export interface SimulationResult extends SimulationProgress {
   readonly hasPrefix?: true;
 }
 
-const STEPS_MAX = 500;
+export const STEPS_MAX = 500;
 /** The event loop runs after so many milliseconds. */
 const TURN_MILLISECONDS = 50;
 /** The time to shorten a trace, if the time limit leaves less. */
