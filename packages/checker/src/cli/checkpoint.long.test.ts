@@ -1,6 +1,9 @@
-import { existsSync } from "node:fs";
+import { randomInt } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
 import { EXIT } from "../exit.ts";
@@ -8,28 +11,51 @@ import { EXIT } from "../exit.ts";
 const workplace = new Workplace();
 afterAll(() => workplace.remove());
 
-const MODEL = ["run", "grid.ts", "--set", "size=13", "--json"];
+/** `QUORATE_RANDOM_SEED=7` repeats the delays. The machine's speed still decides what the search does at those moments. */
+const SEED = Number(process.env["QUORATE_RANDOM_SEED"] ?? randomInt(2 ** 31));
+const KILLS = 3;
+const DELAY_MILLISECONDS_MAX = 300;
 
-test("a search that is killed again and again finds the same in the end", async () => {
-  const file = join(workplace.folder, "search");
-  let killed = 0;
-  // In the middle of a level or of a write, as it comes.
-  for (const milliseconds of [0, 130, 270, 600]) {
-    const child = workplace.start(".", [...MODEL, "--checkpoint", "search"], {});
-    const ended = new Promise((resolve) => child.on("exit", resolve));
-    // It is gone again once the search has ended, which may be before the next look.
-    while (!existsSync(file) && child.exitCode === null) await sleep(5);
-    await sleep(milliseconds);
-    child.kill("SIGKILL");
-    await ended;
-    if (existsSync(file)) killed += 1;
-  }
-  expect(killed).toBeGreaterThan(0);
-  const { stdout, code } = await workplace.check(...MODEL, "--checkpoint", "search");
-  expect(JSON.parse(stdout)).toMatchObject({ verdict: "holds", distinct: 13 ** 5, generated: 1 + 5 * 12 * 13 ** 4 });
-  expect(code).toBe(EXIT.ok);
-  expect(existsSync(file)).toBe(false);
-});
+/** Each node of the ring has sent 0 to 4 messages, any of which may have arrived. */
+const OF_A_NODE = { states: 1 + 2 + 4 + 8 + 16, requests: 1 + 2 + 4 + 8, deliveries: 1 + 2 * 2 + 3 * 4 + 4 * 8 };
+
+test.for([
+  { kind: "model", distinct: 11 ** 5, generated: 1 + 5 * 10 * 11 ** 4 },
+  {
+    kind: "cluster",
+    distinct: OF_A_NODE.states ** 3,
+    generated: 1 + 3 * (OF_A_NODE.requests + OF_A_NODE.deliveries) * OF_A_NODE.states ** 2,
+  },
+])(
+  `the search of a $kind that is killed at random moments finds the same in the end (seed ${SEED})`,
+  async ({ kind, ...counts }) => {
+    const file = join(workplace.folder, kind);
+    const words = ["run", "killed.ts", "--set", `kind=${kind}`, "--json", "--checkpoint", kind];
+    const delays = fc.sample(fc.noBias(fc.nat(DELAY_MILLISECONDS_MAX)), { seed: SEED, numRuns: KILLS });
+    for (const milliseconds of delays) {
+      expect(await killAfterSaving(words, file, milliseconds)).toBe("SIGKILL");
+      expect(existsSync(file)).toBe(true);
+    }
+    const { stdout, stderr, code } = await workplace.check(...words);
+    expect(stderr).not.toContain("in the initial state");
+    expect(JSON.parse(stdout)).toMatchObject({ verdict: "holds", ...counts });
+    expect(code).toBe(EXIT.ok);
+    expect(existsSync(file)).toBe(false);
+  },
+);
+
+/** Kills a search some time after it has first saved `file`: in a level, or in a write. @returns the signal that ended it */
+async function killAfterSaving(words: readonly string[], file: string, milliseconds: number): Promise<string | null> {
+  const savedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
+  const before = savedAt();
+  const child = workplace.start(".", words, { NEVER_ENDS: "1" });
+  const ended = once(child, "exit");
+  while (savedAt() === before && child.exitCode === null && child.signalCode === null) await sleep(5);
+  await sleep(milliseconds);
+  child.kill("SIGKILL");
+  await ended;
+  return child.signalCode;
+}
 
 test("a checkpoint of other sources, parameters or seeds is refused, and so are several models or workers", async () => {
   await workplace.check("run", "grid.ts", "--max-depth", "3", "--checkpoint", "begun");
