@@ -1,6 +1,6 @@
 /** Measures what all reductions together save. */
 
-import { cpuUsage, stderr } from "node:process";
+import { cpuUsage, resourceUsage, stderr } from "node:process";
 import { run } from "@quorate/checker";
 import type { Cluster } from "@quorate/checker";
 import type { Explorer } from "@quorate/checker/src/engine/explorer.ts";
@@ -65,9 +65,9 @@ function exploreReduced(subject: Cluster): {
   return { distinct: explorer.distinct, expanded: explorer.distinct - reduction.coveredStates, holds };
 }
 
-/** Explores the largest model that an hour allows, and prints its progress. @returns whether it holds */
+/** Explores a model that is too large for a full search, and prints its progress. @returns whether it holds */
 export async function benchLargest(): Promise<boolean> {
-  print(`\nThe largest search of an hour: ${LARGEST}, with --reduce --symmetry\n`);
+  print(`\nToo large for a full search: ${LARGEST}, with --reduce --symmetry\n`);
   const { subject } = await modelOf(LARGEST);
   let last = performance.now();
   const result = await run(subject(), { reduce: "all" }, ({ distinct, queued, depth, seconds }) => {
@@ -75,8 +75,9 @@ export async function benchLargest(): Promise<boolean> {
     last = performance.now();
     stderr.write(`${count(distinct)} found, ${count(queued)} queued, depth ${depth}, ${seconds.toFixed(0)} s\n`);
   });
-  print(row(["found", "transitions", "depth", "seconds", "verdict"]));
+  print(row(["found", "transitions", "depth", "seconds", "peak MiB", "verdict"]));
   const { distinct, generated, depth, seconds, verdict } = result;
-  print(row([count(distinct), count(generated), String(depth), seconds.toFixed(0), verdict]));
+  const peak = count(Math.round(resourceUsage().maxRSS / 1024));
+  print(row([count(distinct), count(generated), String(depth), seconds.toFixed(0), peak, verdict]));
   return verdict === "holds";
 }
