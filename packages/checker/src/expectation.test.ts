@@ -79,9 +79,17 @@ describe("with an expectation of `bounded`", () => {
     expect(judge(result, holds)).toEqual(fine);
   });
 
+  test("false fails if the constraint may hide a quiescent state", async () => {
+    const properties = [{ name: "isCalm", kind: "quiescent", verdict: "holds", trace: null }] as const;
+    const result = { ...(await tries(2)), properties };
+    const codeIf = (isConstrained: boolean) =>
+      judge({ ...result, isConstrained }, { ...holds, bounded: false }).exitCode;
+    expect([codeIf(false), codeIf(true)]).toEqual([EXIT.ok, EXIT.expectation]);
+  });
+
   test("true fails if they cut none", async () => {
     const result = await tries(2);
-    const differences = ["bounded is false, and should be true"];
+    const differences = ["no property depends on the bounds, but the manifest expects that"];
     expect(judge(result, { ...holds, bounded: true })).toEqual({ exitCode: EXIT.expectation, differences });
     expect(judge(result, { ...holds, bounded: false })).toEqual(fine);
   });

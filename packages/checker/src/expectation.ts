@@ -54,10 +54,13 @@ export function skipsReducedCounts(result: RunResult, expect: Expectation | null
   return expect?.reduced !== undefined && countsOf(result, false).length === 0;
 }
 
-function boundsDifferences({ properties }: RunResult, expected: boolean | undefined): readonly string[] {
+function boundsDifferences({ properties, isConstrained }: RunResult, expected: boolean | undefined): readonly string[] {
   if (expected === undefined) return [];
-  const bounded = properties.filter(({ isBounded }) => isBounded === true);
-  if (expected) return bounded.length > 0 ? [] : ["bounded is false, and should be true"];
+  // A run that the constraint cuts might have led to another quiescent state.
+  const bounded = properties.filter(
+    ({ kind, isBounded }) => isBounded === true || (kind === "quiescent" && isConstrained),
+  );
+  if (expected) return bounded.length > 0 ? [] : ["no property depends on the bounds, but the manifest expects that"];
   // A property that was never reached is reported as that.
   return bounded
     .filter(({ verdict }) => verdict === "holds")

@@ -9,9 +9,8 @@ export interface Expectation {
   /** The property that must break if the verdict is `violated`. */
   readonly property?: string | undefined;
   /**
-   * For the verdict `holds`: whether some property holds only in the runs that the model's bounds allow to go on, see
-   * `PropertyResult.isBounded`. With false, the model fails once a constraint or a timer's budget leaves a run unjudged. If absent, it is
-   * not checked.
+   * For the verdict `holds`: whether a constraint or a timer's budget keeps a property of whole runs, or a `quiescent` one, from
+   * judging some run. Invariants and step properties don't count. If absent, it is not checked.
    */
   readonly bounded?: boolean | undefined;
   readonly distinct?: number | undefined;
