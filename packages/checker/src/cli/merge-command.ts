@@ -145,7 +145,7 @@ export function mergeCommand(files: readonly string[], { junit }: Pick<ShardOpti
   const machines = new Set(all.map(({ part }) => part)).size;
   const effort = `in ${most} s on ${machines} machine${machines === 1 ? "" : "s"}`;
   if (first.simulation !== undefined) {
-    console.report(`\n${joinedSimulationText(console, results, code, effort)}`);
+    console.report(`\n${joinedSimulationText(console, results, first.simulation.runs, code, effort)}`);
     return code;
   }
   const otherwise = code === EXIT.incomplete ? yellow("Not all searches have ended") : red("Not all hold");

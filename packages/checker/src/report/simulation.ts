@@ -52,16 +52,19 @@ export function reportSimulation(console: Console, result: SimulationResult, com
 /**
  * The end of `merge`'s report, if all parts of a simulation have a result. It never says that properties hold.
  *
+ * @param planned the value of `--runs`, if any
  * @param effort the time and the number of machines, in words
  */
 export function joinedSimulationText(
   { colors }: Console,
   results: readonly WorkResult[],
+  planned: number | null,
   code: ExitCode,
   effort: string,
 ): string {
   const runs = results.reduce((sum, result) => sum + (result.runs ?? 0), 0);
-  const total = `${count(runs)} runs ended, ${effort}.`;
+  const share = planned === null || runs >= planned ? count(runs) : `${count(runs)} of ${count(planned)}`;
+  const total = `${share} runs ended, ${effort}.`;
   if (code === EXIT.ok) {
     return `${colors.green("No unexpected violation")}: ${total} That proves nothing about the states that these runs did not reach.`;
   }
