@@ -17,7 +17,7 @@ function listedFor(path) {
 const methodName = ({ type, name }) => `this.${type === "PrivateIdentifier" ? "#" : ""}${name}`;
 const isFunction = (node) => /Function(Expression|Declaration)$/.test(node?.type ?? "");
 
-/** An arrow function in an object is none: its `this` is not that object. */
+/** An arrow function in an object is not a member, since its `this` is not that object. */
 const isMember = ({ type, method }) => type === "MethodDefinition" || type === "PropertyDefinition" || method === true;
 
 /** The name under which others call a function, or null if it has none. */

@@ -44,7 +44,10 @@ test.for([
   },
 );
 
-/** Kills a search some time after it has first saved `file`: in a level, or in a write. @returns the signal that ended it */
+/**
+ * Kills a search some time after it has first saved `file`: in a level, or in a write. On a fast machine, the fixture may
+ * kill it earlier, in its last state. @returns the signal that ended it
+ */
 async function killAfterSaving(words: readonly string[], file: string, milliseconds: number): Promise<string | null> {
   const savedAt = (): number | undefined => statSync(file, { throwIfNoEntry: false })?.mtimeMs;
   const before = savedAt();

@@ -15,7 +15,9 @@ test.each([
 });
 
 test("the results of a search are not a part of a simulation", () => {
-  expect(() => rejectOtherSimulations([{ file: "two" }, one])).toThrow("one is of a simulation, and two is not.");
+  expect(() => rejectOtherSimulations([{ file: "two" }, one])).toThrow(
+    "one comes from a simulation, and two does not.",
+  );
 });
 
 test("another time limit only gives a warning", () => {

@@ -13,7 +13,7 @@ export interface SimulationSettings {
   readonly timeLimit: number | null;
 }
 
-/** A file of results, which has settings if it is of a simulation. */
+/** A file of results, which has settings if it comes from a simulation. */
 interface Part {
   readonly file: string;
   readonly simulation?: SimulationSettings;
@@ -27,20 +27,23 @@ const SHARED = [
   ["maxDepth", "--max-depth"],
 ] as const;
 
-/** @throws UserError unless the parts are all of the same simulation, or none is of a simulation */
+/** @throws UserError unless all parts come from the same simulation, or none comes from one */
 export function rejectOtherSimulations(parts: readonly Part[]): void {
   const first = parts.find(({ simulation }) => simulation !== undefined);
   if (first?.simulation === undefined) return;
   const wanted = first.simulation;
   for (const { file, simulation } of parts) {
     if (simulation === undefined) {
-      throw new UserError(EXIT.load, `${first.file} is of a simulation, and ${file} is not. Merge them separately.`);
+      throw new UserError(
+        EXIT.load,
+        `${first.file} comes from a simulation, and ${file} does not. Merge them separately.`,
+      );
     }
     const differences = SHARED.filter(([key]) => simulation[key] !== wanted[key]).map(
       ([key, name]) => `\n  ${name}: ${simulation[key] ?? "none"} and ${wanted[key] ?? "none"}`,
     );
     if (differences.length === 0) continue;
-    const why = `${file} and ${first.file} are of different simulations: run one of these parts again.`;
+    const why = `${file} and ${first.file} come from different simulations: run one of these parts again.`;
     throw new UserError(EXIT.load, why + differences.join(""));
   }
 }

@@ -39,15 +39,15 @@ test(`a stream ends with "no leader" only if its member has had one, since clien
   const [, method] = new LeaderWatch(backend, 100).guard(["/path", { kind: "stream", open: accept }]);
   if (method.kind !== "stream") throw new Error("A guard keeps the kind of its method.");
   const ended: unknown[] = [];
-  const waitInVain = (): void => {
+  const openAndWait = (): void => {
     const stream = { send: () => true, queuedBytes: () => 0, finish: (status: unknown) => void ended.push(status) };
     method.open(stream, { metadata: () => "true" });
     vi.advanceTimersByTime(300);
   };
-  waitInVain();
+  openAndWait();
   backend.lead(backend.memberId);
   backend.lead(null);
-  waitInVain();
+  openAndWait();
   expect(ended).toEqual([
     { code: CODE.unavailable, message: "quorate: this member is still waiting for its first leader" },
     { code: CODE.unavailable, message: "etcdserver: no leader" },

@@ -1,8 +1,8 @@
 import type { PlantName } from "../plants.ts";
 
 /**
- * The bugs of each test run. None may set off the check of another in its run, or that one would count as found: `dividedTransactions`
- * does so for `cutValues`.
+ * The bugs of each test run. A bug must not trigger the check of another one in its run, which would then count as found. For example,
+ * `dividedTransactions` triggers that of `cutValues`.
  */
 export const BUG_RUNS: readonly (readonly PlantName[])[] = [
   ["noSync", "lostEvents", "shortLeases", "hastySends"],
