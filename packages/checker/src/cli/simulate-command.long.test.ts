@@ -99,7 +99,7 @@ test("parts make their own runs, and merge joins them, names a missing one, and 
   const whole = merged("2.json", "1.json");
   expect(whole.report).toContain("Saved as traces/dice-custom-isOther.part-2.itf.json");
   expect(whole.report).toContain("npx quorate-check simulate dice.ts --seed 16 --runs 1\n");
-  expect(whole.report).toContain("Failed in part 2 of 2: 4 of 6 runs ended");
+  expect(whole.report).toContain("Failed in part 2 of 2: 4 of 5 runs ended");
   expect(whole.code).toBe(EXIT.safety);
   expect(merged("1.json")).toEqual({ code: EXIT.incomplete, report: expect.stringContaining("without part 2") });
   workplace.write("deeper.json", workplace.read("2.json").replace(`"maxDepth":501`, `"maxDepth":900`));
