@@ -19,7 +19,7 @@ import * as zab from "../zab/shared/nodes.ts";
 import { view as zabView } from "../zab/shared/view.ts";
 import type { Nodes } from "./line.ts";
 
-export type Limits = {
+type Limits = {
   readonly entriesPerMessageMax: number;
   readonly inflightMax: number;
   readonly chunksInflightMax: number;
