@@ -90,7 +90,7 @@ describe("state transfer", () => {
     const operation = (after: number) => from(a, 1, prepare(after, ["x"], 0));
     const slow = after(config, started(config, disk(1, [])), heartbeat(1), operation(0), heartbeat(2));
     expect(sent(slow.effects)).toEqual([[a, message(1, prepareOk(1, 2))]]);
-    // One that it has already is no progress.
+    // A repeated operation does not count as progress.
     const stuck = after(config, slow, operation(0), heartbeat(3));
     expect(sent(stuck.effects)).toContainEqual([a, message(1, getState(1))]);
   });
