@@ -1,7 +1,7 @@
 /** The leader's data about one acceptor. */
 
 import { lastIndex } from "../log/index.ts";
-import type { MultiPaxosState, Progress, ProgressBase, Slot } from "./types.ts";
+import type { Config, MultiPaxosState, Progress, ProgressBase, Slot } from "./types.ts";
 
 /** The acceptor has everything up to `chosen`. */
 export function streamAfter({ durable }: MultiPaxosState, of: ProgressBase, chosen: Slot): Progress {
@@ -33,10 +33,12 @@ export function overdueBy(round: number, progress: Progress): Progress {
 
 /**
  * The same when the round `round` begins for reads. There can be thousands of these a second, so they don't count as heartbeats for
- * what is in flight. What is overdue with the next answer stays so.
+ * what is in flight. What is overdue already stays so.
  */
-export function duringReads(round: number, progress: Progress): Progress {
-  return withOverdue(progress, (overdue) => (overdue > round ? overdue + 1 : overdue));
+export function duringReads({ resendAfterHeartbeats }: Config, round: number, progress: Progress): Progress {
+  // With one heartbeat to wait, links keep the order, so the answer to this round shows a loss too.
+  const delay = resendAfterHeartbeats > 1 ? 1 : 0;
+  return withOverdue(progress, (overdue) => (overdue >= round ? overdue + delay : overdue));
 }
 
 function withOverdue(progress: Progress, change: (overdue: number) => number): Progress {

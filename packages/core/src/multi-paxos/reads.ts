@@ -44,7 +44,7 @@ export function startRound(config: Config, state: MultiPaxosState): MultiPaxosSt
   if (delivered < leader.beginning) return unchanged(state);
   const round = leader.round + 1;
   const reads = { waiting: [], confirming: { round, index: delivered, reads: waiting } };
-  const progress = leader.progress.map((of) => duringReads(round, of));
+  const progress = leader.progress.map((of) => duringReads(config, round, of));
   const asked = progress.filter((of) => !lagsInRounds(config, of, round)).map(({ node }) => node);
   return andThen(sendHeartbeats(config, withRole(state, { ...leader, reads, progress }), asked), (next) =>
     confirmReads(config, next),
