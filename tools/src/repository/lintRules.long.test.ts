@@ -131,6 +131,7 @@ test("a list spread into arguments is rejected where it may be long", () => {
 test("recursion is rejected unless its bound is listed, and so is a listed bound without recursion", () => {
   const rejected = {
     "packages/core/src/direct.ts": "export function a(): void { a(); }",
+    "packages/checker/src/direct.ts": "export function a(): void { a(); }",
     "packages/node/src/mutual.ts": "export const a = (): void => b(); function b(): void { a(); }",
     "packages/node/src/method.ts": "export class A { a(): void { this.#b(); } #b(): void { this.a(); } }",
     "packages/node/src/field.ts": "export class A { a = (): void => this.a(); }",
@@ -139,7 +140,7 @@ test("recursion is rejected unless its bound is listed, and so is a listed bound
     "packages/node/src/within.ts": "export function a(): void { [1].some(() => a()); }",
     "packages/core/src/plain/same.ts":
       "export function sizeOf(): void { sizeOf(); } export function isSame(): void { isSame(); }",
-    "packages/core/src/plain/fault.ts": "export function faultAt(): void {}",
+    "packages/core/src/plain/difference.ts": "export function differenceAt(): void {}",
   };
   const broken = brokenRules({
     ...rejected,

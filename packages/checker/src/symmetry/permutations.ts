@@ -77,7 +77,9 @@ function withoutOne(lists: readonly (readonly string[])[]): readonly (readonly s
 }
 
 function factorial(count: number): number {
-  return count <= 1 ? 1 : count * factorial(count - 1);
+  let product = 1;
+  for (let factor = 2; factor <= count; factor++) product *= factor;
+  return product;
 }
 
 /** Every order of the names; the first is the given one. */

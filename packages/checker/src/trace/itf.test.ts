@@ -107,3 +107,9 @@ test.each(["#meta", "##meta", "#unserializable", "a#meta", "__proto__"])(
     expect(fromItf(written(trace)).trace).toEqual(trace);
   },
 );
+
+test("a file that is nested deeper than the stack gets the same message", () => {
+  const text = JSON.stringify(toItf([{ action: null, state: { deep: "here" } }], origin));
+  const json: unknown = JSON.parse(text.replace('"here"', "[".repeat(50_000) + "]".repeat(50_000)));
+  expect(() => fromItf(json)).toThrow("nested more than 500 deep");
+});

@@ -10,7 +10,7 @@
 
 import type { Plain } from "@quorate/core";
 import * as z from "zod";
-import { encode } from "../values/encode.ts";
+import { DEPTH_MAX, encode, NotPlainError, TOO_DEEP } from "../values/encode.ts";
 import type { Trace, TraceStep } from "./trace.ts";
 import { isArray } from "./show.ts";
 
@@ -111,14 +111,16 @@ function toValue(value: Plain): unknown {
   return isArray(value) ? value.map(toValue) : toFields(value);
 }
 
-function fromValue(value: unknown): Plain {
+function fromValue(value: unknown, depth: number): Plain {
   if (typeof value === "number" && !Number.isSafeInteger(value)) throw new RangeError(`${value} is not a safe integer`);
   if (typeof value !== "object" || value === null) return value as Plain;
-  if (Array.isArray(value)) return value.map(fromValue);
   const special = (value as { readonly "#unserializable"?: unknown })["#unserializable"];
   if (special === "null") return null;
   if (typeof special === "string") return new Uint8Array(Buffer.from(special.slice(1), "hex"));
-  return fromFields(value as Fields<unknown>);
+  if (depth > DEPTH_MAX) throw new NotPlainError("", TOO_DEEP);
+  return Array.isArray(value)
+    ? value.map((item) => fromValue(item, depth + 1))
+    : fromFields(value as Fields<unknown>, depth);
 }
 
 type Fields<T> = { readonly [field: string]: T };
@@ -138,6 +140,8 @@ function toFields(record: Fields<Plain>): Fields<unknown> {
   return Object.fromEntries(Object.entries(record).map(([field, value]) => [toName(field), toValue(value)]));
 }
 
-function fromFields(record: Fields<unknown>): Fields<Plain> {
-  return Object.fromEntries(Object.entries(record).map(([name, value]) => [fromName(name), fromValue(value)]));
+function fromFields(record: Fields<unknown>, depth = 0): Fields<Plain> {
+  return Object.fromEntries(
+    Object.entries(record).map(([name, value]) => [fromName(name), fromValue(value, depth + 1)]),
+  );
 }

@@ -44,7 +44,7 @@ describe("the canonical encoding", () => {
 describe("values that are not plain are rejected, with their place", () => {
   const cycle: { list: unknown[] } = { list: [1] };
   cycle.list.push({ back: cycle });
-  const deep = (levels: number): unknown => (levels === 0 ? 0 : [deep(levels - 1)]);
+  const deep = (levels: number): unknown => JSON.parse(`${"[".repeat(levels)}0${"]".repeat(levels)}`);
 
   test.each<[string, unknown, string, string]>([
     ["a function", () => 1, "", "a function"],
@@ -66,6 +66,7 @@ describe("values that are not plain are rejected, with their place", () => {
     ["a cycle", cycle, ".list[1].back", "a cycle"],
     ["the first of several", { a: 1.5, b: undefined }, ".a", "1.5, not an integer"],
     ["a value nested too deep", deep(600), "", "nested more than 500 deep"],
+    ["a value nested deeper than the stack", deep(50_000), "", "nested more than 500 deep"],
   ])("%s", (_, value, path, found) => {
     const refusal = (): NotPlainError | null => {
       try {

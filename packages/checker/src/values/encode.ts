@@ -26,6 +26,7 @@ export class NotPlainError extends TypeError {
 
 /** Deeper than any protocol's state. Values nested deeper are searched for a cycle. */
 export const DEPTH_MAX = 500;
+export const TOO_DEEP: string = `nested more than ${DEPTH_MAX} deep`;
 
 /** The encodings of short strings such as field names: there are few, and they are used all the time. */
 const quoted = new Map<string, string>();
@@ -46,7 +47,7 @@ export function encode(value: unknown): string {
 
 /** The first fault in `value`, which is not plain. */
 export function faultOf(value: unknown): NotPlainError {
-  const { path, found } = plainFault(value) ?? { path: "", found: `nested more than ${DEPTH_MAX} deep` };
+  const { path, found } = plainFault(value) ?? { path: "", found: TOO_DEEP };
   return new NotPlainError(path, found);
 }
 

@@ -11,7 +11,21 @@ export type PlainFault = {
 
 /** The first fault of `value` in reading order, or null if it is plain. */
 export function plainFault(value: unknown): PlainFault | null {
-  return faultAt(value, "", []);
+  // A loop, since the value is unknown and may be deeper than the stack.
+  const open: OpenObject[] = [];
+  const within = new Set<unknown>();
+  for (let part = value; ;) {
+    const found = within.has(part) ? "a cycle" : ownFault(part);
+    if (found !== null) return { path: open.map(lastPlace).join(""), found };
+    if (typeof part === "object" && part !== null && !(part instanceof Uint8Array)) {
+      open.push({ object: part, parts: Array.isArray(part) ? part : Object.values(part), read: 0 });
+      within.add(part);
+    }
+    let last = open.at(-1);
+    for (; last !== undefined && last.read === last.parts.length; last = open.at(-1)) within.delete(open.pop()?.object);
+    if (last === undefined) return null;
+    part = last.parts[last.read++];
+  }
 }
 
 export function faultText({ path, found }: PlainFault): string {
@@ -29,42 +43,38 @@ export function asPlain(value: unknown): Plain {
   return value as Plain;
 }
 
-function faultAt(value: unknown, path: string, within: readonly object[]): PlainFault | null {
+/** An array or a record, and how many of its parts were read. */
+type OpenObject = { readonly object: object; readonly parts: readonly unknown[]; read: number };
+
+/** The place of the part that was read last, as in code. */
+function lastPlace({ object, read }: OpenObject): string {
+  return Array.isArray(object) ? `[${read - 1}]` : `.${Object.keys(object)[read - 1]}`;
+}
+
+/** The fault of a value without its parts, or null. */
+function ownFault(value: unknown): string | null {
   switch (typeof value) {
     case "string":
     case "boolean":
       return null;
     case "number":
-      return Number.isSafeInteger(value) ? null : { path, found: numberText(value) };
+      return Number.isSafeInteger(value) ? null : numberText(value);
     case "undefined":
-      return { path, found: "undefined" };
+      return "undefined";
     case "function":
     case "symbol":
     case "bigint":
-      return { path, found: `a ${typeof value}` };
+      return `a ${typeof value}`;
     case "object":
-      return value === null || value instanceof Uint8Array ? null : faultWithin(value, path, within);
+      return value === null || value instanceof Uint8Array ? null : objectFault(value);
   }
 }
 
-function faultWithin(object: object, path: string, within: readonly object[]): PlainFault | null {
-  if (within.includes(object)) return { path, found: "a cycle" };
-  const trail = [...within, object];
-  if (Array.isArray(object)) {
-    if (Object.keys(object).length > object.length) return { path, found: "an array with fields of its own" };
-    for (let at = 0; at < object.length; at++) {
-      const fault = faultAt(object[at], `${path}[${at}]`, trail);
-      if (fault !== null) return fault;
-    }
-    return null;
-  }
-  if (isInstance(object)) return { path, found: `an instance of ${className(object)}` };
-  if (Object.getOwnPropertySymbols(object).length > 0) return { path, found: "a record with a symbol for a field" };
-  for (const [field, part] of Object.entries(object)) {
-    const fault = faultAt(part, `${path}.${field}`, trail);
-    if (fault !== null) return fault;
-  }
-  return null;
+function objectFault(object: object): string | null {
+  if (Array.isArray(object))
+    return Object.keys(object).length > object.length ? "an array with fields of its own" : null;
+  if (isInstance(object)) return `an instance of ${className(object)}`;
+  return Object.getOwnPropertySymbols(object).length > 0 ? "a record with a symbol for a field" : null;
 }
 
 function numberText(value: number): string {
