@@ -8,7 +8,7 @@ import { watchStolenTime } from "./stolen-time.ts";
 export type Observed = {
   readonly seconds: number;
   readonly processorSeconds: number;
-  /** The longest put of another client, in milliseconds. Null if there was none. */
+  /** The longest wait of another client for a put to succeed, in milliseconds. Null if there was none. */
   readonly pauseMs: number | null;
   /** Null for etcd, which has no event loop. */
   readonly turnMs: number | null;

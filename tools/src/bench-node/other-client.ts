@@ -28,7 +28,7 @@ export class OtherClient {
     return new OtherClient(child);
   }
 
-  /** Ends it. Resolves with the longest put since the start, in milliseconds. */
+  /** Ends it. Resolves with the longest wait since the start, in milliseconds. */
   async stop(): Promise<number> {
     const longest = next(this.#process);
     this.#process.send("stop");
@@ -47,25 +47,39 @@ function next(child: ChildProcess): Promise<unknown> {
   });
 }
 
+/** Repeats a call, and resolves with the longest wait for a success. A quick refusal does not end a wait. */
+export async function longestWait(
+  call: () => Promise<unknown>,
+  isOver: () => boolean,
+  now: () => number = () => performance.now(),
+): Promise<number> {
+  let longest = 0;
+  let since = now();
+  while (!isOver()) {
+    const isDone = await call().then(
+      () => true,
+      () => false,
+    );
+    longest = Math.max(longest, now() - since);
+    await pause(BETWEEN_MS);
+    if (isDone) since = now();
+  }
+  return longest;
+}
+
 async function measure(endpoint: string): Promise<void> {
   const connection = new Connection(endpoint);
   const { path, request } = put("other", VALUE);
-  // A failed put counts as well.
-  const once = (): Promise<unknown> => connection.call(path, request).catch(() => undefined);
-  let [isOver, longest] = [false, 0];
-  await once();
+  const once = (): Promise<unknown> => connection.call(path, request);
+  let isOver = false;
+  await once().catch(() => undefined);
   process.once("message", () => {
     isOver = true;
   });
   // The benchmark may end without a word.
   process.once("disconnect", () => process.exit());
   process.send?.("ready");
-  while (!isOver) {
-    const called = performance.now();
-    await once();
-    longest = Math.max(longest, performance.now() - called);
-    await pause(BETWEEN_MS);
-  }
+  const longest = await longestWait(once, () => isOver);
   connection.close();
   process.send?.(longest, () => process.disconnect());
 }
