@@ -11,6 +11,7 @@ import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { flushName } from "../folders.ts";
 import { snapshot } from "./messages.ts";
+import { Progress } from "./progress.ts";
 import { withSnapshot } from "./snapshot-content.ts";
 import { readableSize, table } from "./table.ts";
 
@@ -73,16 +74,21 @@ type Piece = { readonly blob: Uint8Array; readonly remaining_bytes: number };
 
 async function receive(pieces: AsyncIterable<Piece>, file: string): Promise<void> {
   const target = await open(file, "w", 0o600);
+  const progress = new Progress();
   try {
+    let received = 0;
     let remaining: number | null = null;
     for await (const { blob, remaining_bytes } of pieces) {
       // Unlike `write`, this fails if only a part has room.
       await target.appendFile(blob);
       remaining = remaining_bytes;
+      received += blob.length;
+      progress.show("Saving the snapshot", received, received + remaining);
     }
     if (remaining !== 0) throw new UserError(EXIT.unavailable, "the snapshot ended before it was complete. Try again.");
     await target.sync();
   } finally {
+    progress.clear();
     await target.close();
   }
 }

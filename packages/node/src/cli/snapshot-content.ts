@@ -4,6 +4,10 @@ import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { errorText } from "@quorate/core/words";
 import { readSnapshotFile, SnapshotFileError } from "../server/snapshot-reader.ts";
 import type { SnapshotContent } from "../server/snapshot-reader.ts";
+import { Progress } from "./progress.ts";
+
+/** A check reads the file twice, for its hash and for its pages. So does a restore after that. */
+const PASSES = 2;
 
 /**
  * Calls `use` with the content of the file, which can be used until it returns.
@@ -15,6 +19,7 @@ export async function withSnapshot<T>(
   use: (content: SnapshotContent & { readonly size: number }) => T | Promise<T>,
 ): Promise<T> {
   const file = opened(path);
+  const progress = new Progress();
   try {
     const status = fstatSync(file);
     if (status.isFIFO())
@@ -22,9 +27,17 @@ export async function withSnapshot<T>(
         `${path} is a pipe, and a snapshot is read in several passes. Save it in a file first.`,
       );
     const { size } = status;
-    const read = (from: number, length: number): Buffer => readAt(file, from, length);
-    return await use({ ...contentOf(path, () => readSnapshotFile({ size, read })), size });
+    let phase = { work: "Checking the snapshot", bytes: 0 };
+    const read = (from: number, length: number): Buffer => {
+      phase.bytes += length;
+      progress.show(phase.work, phase.bytes, PASSES * size);
+      return readAt(file, from, length);
+    };
+    const content = contentOf(path, () => readSnapshotFile({ size, read }));
+    phase = { work: "Copying the data", bytes: 0 };
+    return await use({ ...content, size });
   } finally {
+    progress.clear();
     closeSync(file);
   }
 }
