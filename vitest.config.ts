@@ -41,6 +41,9 @@ const COLLECTOR = [
   "--single-threaded-gc",
 ];
 
+/** Most tests are over before V8's best code would pay off. With less inlining, it compiles sooner. */
+const COMPILER = ["--max-inlined-bytecode-size-cumulative=100"];
+
 /** Only npm needs these certificates. Each process of Node would read them, which takes longer than the rest of its start. */
 const WITHOUT_CERTIFICATES = { NODE_EXTRA_CA_CERTS: "" };
 
@@ -100,7 +103,7 @@ const config: ViteUserConfig = defineConfig({
     ],
     server: importedByNode("packages/core", "packages/checker", "specs"),
     setupFiles: [`${ROOT}tools/src/random-tests/setup.ts`],
-    execArgv: COLLECTOR,
+    execArgv: [...COLLECTOR, ...COMPILER],
     // More than there are processors, since many tests wait.
     maxWorkers: 2 * availableParallelism(),
     // Each of a file's concurrent tests starts its own process.

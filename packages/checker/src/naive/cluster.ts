@@ -166,18 +166,20 @@ export function naiveCluster(
       if (effect.type === "clearTimer") timers.delete(effect.timer);
     }
     const { durable } = step.state;
-    const shell = { status: "up", memory: step.state, timers: [...timers].sort() } as const;
+    const up = (disk: Plain, unwritten: readonly Unwritten[]): Up => {
+      return { status: "up", memory: step.state, timers: [...timers].sort(), disk, unwritten };
+    };
     const last = before.unwritten.at(-1);
     if (asynchronous && encode(last === undefined ? before.disk : last.durable) !== encode(durable)) {
       const unwritten = [...before.unwritten, { durable, effects: step.effects.filter(waitsForDisk) }];
-      return { now: { ...shell, disk: before.disk, unwritten }, released: step.effects.filter(goesAtOnce) };
+      return { now: up(before.disk, unwritten), released: step.effects.filter(goesAtOnce) };
     }
     if (asynchronous && last !== undefined) {
       const more = { durable, effects: [...last.effects, ...step.effects.filter(waitsForDisk)] };
       const unwritten = [...before.unwritten.slice(0, -1), more];
-      return { now: { ...shell, disk: before.disk, unwritten }, released: step.effects.filter(goesAtOnce) };
+      return { now: up(before.disk, unwritten), released: step.effects.filter(goesAtOnce) };
     }
-    const now: Up = { ...shell, disk: durable, unwritten: [] };
+    const now = up(durable, []);
     if (durable === before.durable) return { now, released: step.effects };
     const next = told(id, now, durable);
     return { now: next.now, released: [...step.effects, ...next.released] };
@@ -187,18 +189,18 @@ export function naiveCluster(
   const told = (id: string, now: Up, durable: Plain): Settled => {
     const { protocol, config } = node(id);
     const step = protocol.step(config, now.memory, { type: "persisted", durable });
-    return settled(id, { ...now, durable: now.memory.durable }, step);
+    return settled(id, { durable: now.memory.durable, ...now }, step);
   };
 
   /** A running node after an input from outside. */
   const given = (id: string, now: Up, input: OutsideInput<Signature>): Settled => {
     const { protocol, config } = node(id);
-    return settled(id, { ...now, durable: now.memory.durable }, protocol.step(config, now.memory, input));
+    return settled(id, { durable: now.memory.durable, ...now }, protocol.step(config, now.memory, input));
   };
 
   /** Replaces a node's state, sends its messages, and informs the observers. */
   const placed = (state: State, id: string, { now, released }: Settled, what: What): State => {
-    const event = { ...what, node: nodeId(id), effects: released, state: now.memory, disk: now.disk };
+    const event = Object.assign({}, what, { node: nodeId(id), effects: released, state: now.memory, disk: now.disk });
     const timeLeft =
       state.timeLeft === null ? null : { ...state.timeLeft, [id]: timed(state.timeLeft[id] ?? {}, released, what) };
     return observed(sent({ ...state, timeLeft, nodes: { ...state.nodes, [id]: now } }, id, released), event);
@@ -246,16 +248,17 @@ export function naiveCluster(
       const received: OutsideInput<Signature> = { type: "receive", from, message };
       const { now, released } = given(to, receiver, received);
       const idle = released.length === 0 && encode(now) === encode(receiver);
-      const kept = input(state, to, receiver, received);
+      const arrived = (before: State): State =>
+        placed(before, to, { now, released }, { type: "input", input: received });
       const isSeen = !idle || network.order === "fifo";
-      const consumed = isSeen ? input(without(state, index), to, receiver, received) : without(state, index);
+      const consumed = isSeen ? arrived(without(state, index)) : without(state, index);
       const stays = network.consumes !== true && network.duplication === "unlimited";
       if (!idle || network.consumes === true) {
         const task = owed("deliver", encode(envelope));
-        transitions.push({ action: `deliver ${message.type}`, state: stays ? kept : consumed, task });
+        transitions.push({ action: `deliver ${message.type}`, state: stays ? arrived(state) : consumed, task });
       }
       if (!idle && !stays && may(state, "duplication")) {
-        transitions.push({ action: `duplicate ${message.type}`, state: spent(kept, "duplication") });
+        transitions.push({ action: `duplicate ${message.type}`, state: spent(arrived(state), "duplication") });
       }
       return transitions;
     });

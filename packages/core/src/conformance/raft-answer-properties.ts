@@ -29,7 +29,7 @@ function onlyAnswer<T extends RaftMessage["type"]>(
   property: string,
 ): Answer<T> | undefined {
   const isAnswer = (message: RaftMessage): message is Answer<T> => message.type === type;
-  const sent = effects.flatMap((effect) => (effect.type === "send" ? [effect] : []));
+  const sent = effects.filter((effect) => effect.type === "send");
   const answers = sent.flatMap((effect) =>
     isAnswer(effect.message) ? [{ to: effect.to, message: effect.message }] : [],
   );

@@ -37,7 +37,7 @@ export function demandOfSent(
 type Sent = { readonly to: NodeId; readonly message: RaftMessage };
 
 function sentIn({ effects }: RaftStep): readonly Sent[] {
-  return effects.flatMap((effect) => (effect.type === "send" ? [effect] : []));
+  return effects.filter((effect) => effect.type === "send");
 }
 
 function entriesSentIn(step: RaftStep): readonly { readonly to: NodeId; readonly message: AppendEntries }[] {

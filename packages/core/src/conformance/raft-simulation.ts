@@ -123,8 +123,8 @@ function wouldDecide(
   const header = { cluster: config.cluster, term: Math.max(durable.term, end.lastLogTerm) };
   const index = volatile.commitIndex + (which % 3) - 1;
   const inputs: readonly RaftInput[] = [
-    { type: "receive", from, message: { ...header, ...end, type: "preVote" } },
-    { type: "receive", from, message: { ...header, ...end, type: "requestVote", transfer: which % 2 === 0 } },
+    { type: "receive", from, message: { type: "preVote", ...header, ...end } },
+    { type: "receive", from, message: { type: "requestVote", ...header, ...end, transfer: which % 2 === 0 } },
     { type: "request", request: { type: "compact", index, chunks: ["end"] } },
   ];
   for (const input of inputs) {

@@ -217,7 +217,6 @@ function nameOf(from: NodeId, id: Plain): string {
 
 /** The limits of the configuration: entries in a message, messages in flight, uncommitted entries. */
 function withinLimits(config: RaftConfig, before: RaftState, input: RaftInput, { state, effects }: RaftStep): void {
-  const { chunksInflightMax } = flowLimits(config);
   for (const effect of effects) {
     if (effect.type !== "send" || effect.message.type !== "appendEntries") continue;
     const { length } = effect.message.entries;
@@ -226,7 +225,9 @@ function withinLimits(config: RaftConfig, before: RaftState, input: RaftInput, {
   for (const progress of leaderOf(state)?.progress ?? []) {
     const length = progress.type === "replicate" ? progress.inflight.length : 0;
     demand(length <= config.inflightMax, "withinLimits", `${length} messages are on their way to ${progress.node}`);
-    const chunks = progress.type === "snapshot" ? 1 + progress.ahead : 0;
+    if (progress.type !== "snapshot") continue;
+    const { chunksInflightMax } = flowLimits(config);
+    const chunks = 1 + progress.ahead;
     demand(chunks <= chunksInflightMax, "withinLimits", `${chunks} chunks are on their way to ${progress.node}`);
   }
   if (input.type !== "request" || input.request.type !== "broadcast") return;
