@@ -49,6 +49,8 @@ import { takesPart } from "./reconfiguration.ts";
 import { OlderCopyCheck } from "./older-copy.ts";
 import type { ReplicationListener } from "./replication-listener.ts";
 import type { Replication } from "./replication-types.ts";
+import { commandOf, withFormerFields, withFormerNames } from "./former-calls.ts";
+import type { FormerBackup, FormerCommand, FormerStatus } from "./former-calls.ts";
 import { snapshotFile } from "./snapshot-file.ts";
 import { PendingBytes } from "./pending-bytes.ts";
 import { SpaceAlarm } from "./quota.ts";
@@ -163,7 +165,8 @@ export class Member implements Backend {
 
   // --- requests of the API
 
-  async propose(command: ClientCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
+  async propose(given: ClientCommand | FormerCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
+    const command = commandOf(given);
     if (mayBeUnbearable(command) || this.#space.wouldRaise(command)) {
       await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
     }
@@ -264,9 +267,9 @@ export class Member implements Backend {
     return failover({ ...own, onLeaderChange, peers: peers.status(), clock, timeoutMs });
   }
 
-  status(): MemberStatus {
+  status(): MemberStatus & FormerStatus {
     const { view, appliedThrough, store } = this.#replication;
-    return {
+    return withFormerNames({
       version: this.#options.version,
       dbSize: Math.max(this.#options.diskSize(), sizeOf(store)),
       dbSizeInUse: sizeInUseOf(store),
@@ -278,10 +281,15 @@ export class Member implements Backend {
       errors: alarmsOf(store).map(
         ({ member, alarm }) => `memberID:${member} alarm:${alarm === "noSpace" ? "NOSPACE" : "CORRUPT"}`,
       ),
-    };
+    });
   }
 
-  async snapshot(): Promise<Backup> {
+  snapshot(): Promise<Backup> & FormerBackup {
+    const { store, applied } = this.#replication;
+    return withFormerFields(this.#backup(), store, { clusterId: this.clusterId, index: applied });
+  }
+
+  async #backup(): Promise<Backup> {
     // A store without members has not begun yet. Its snapshot would be an empty backup.
     await this.#membership.founded();
     const { store, applied } = await this.#replication.stored();

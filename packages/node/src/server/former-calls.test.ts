@@ -1,0 +1,44 @@
+/** Calls of a running node's member, as programs for the first release make them. */
+
+import { buffer } from "node:stream/consumers";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { keyCountOf } from "../store/index.ts";
+import { del, put } from "../store/testing/requests.ts";
+import { fileOf } from "../testing/file-bytes.ts";
+import { LocalCluster } from "../testing/local-cluster.ts";
+import type { Member } from "./member.ts";
+import { readSnapshotFile } from "./snapshot-reader.ts";
+
+let cluster: LocalCluster;
+let member: Member;
+
+beforeEach(async () => {
+  cluster = await LocalCluster.start(1);
+  ({ member } = cluster.node(await cluster.leader()));
+  await member.linearize();
+});
+afterEach(() => cluster.close());
+
+test("a status has its former names", () => {
+  const { term, index, appliedIndex, ...others } = member.status();
+  expect(others).toMatchObject({ raftTerm: term, raftIndex: index, raftAppliedIndex: appliedIndex });
+});
+
+test("a snapshot without await has the store at the time of the call", async () => {
+  const keys = Array.from({ length: 3_000 }, (_, at) => `${at % 3}/${at}`);
+  await Promise.all(keys.map((key) => member.propose(put(key, key))));
+  const { revision } = await member.propose(del("0", "2"));
+  const { size, chunks } = member.snapshot();
+  await member.propose(put("later", ""));
+  // This one stores pages that the first one has not read yet.
+  expect((await member.snapshot()).revision).toBe(revision + 1);
+
+  const file = await buffer(chunks);
+  const { header, store } = readSnapshotFile(fileOf(file));
+  expect([file.length, header.revision, keyCountOf(store)]).toEqual([size, revision, 1_000]);
+});
+
+test("a session opens without limits", async () => {
+  const opened = await member.propose({ type: "sessionOpen", nonce: "0123456789abcdef" });
+  expect(opened).toMatchObject({ ok: true, value: { type: "sessionOpened" } });
+});
