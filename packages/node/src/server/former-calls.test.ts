@@ -2,10 +2,11 @@
 
 import { buffer } from "node:stream/consumers";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { keyCountOf } from "../store/index.ts";
+import { keyCountOf, storeMachine } from "../store/index.ts";
 import { del, put } from "../store/testing/requests.ts";
 import { fileOf } from "../testing/file-bytes.ts";
 import { LocalCluster } from "../testing/local-cluster.ts";
+import { withFormerFields } from "./former-calls.ts";
 import type { Member } from "./member.ts";
 import { readSnapshotFile } from "./snapshot-reader.ts";
 
@@ -41,4 +42,10 @@ test("a snapshot without await has the store at the time of the call", async () 
 test("a session opens without limits", async () => {
   const opened = await member.propose({ type: "sessionOpen", nonce: "0123456789abcdef" });
   expect(opened).toMatchObject({ ok: true, value: { type: "sessionOpened" } });
+});
+
+test("a store that has not begun gives no empty snapshot, and leaves no error unhandled", () => {
+  const promised = Promise.reject(new Error("No leader is known."));
+  const snapshot = withFormerFields(promised, storeMachine.initial, { clusterId: member.clusterId, index: 0 });
+  expect(() => snapshot.size).toThrow("noLeader");
 });

@@ -329,7 +329,6 @@ test("a member sends a snapshot without a leader, but not an empty one of a stor
   const snapshotOf = (store: Replication["store"]) => follower(never, { linearize, store }).member.snapshot();
   await expect(snapshotOf(storeMachine.initial)).rejects.toThrow("No leader is known.");
   await expect(snapshotOf(founded)).rejects.toThrow("Nothing is stored here.");
-  expect(() => snapshotOf(storeMachine.initial).size).toThrow("noLeader");
 });
 
 const LONG_KEY = "k".repeat(1024 * 1024);
