@@ -43,6 +43,22 @@ async function follows(again: RunningNode, m4: string): Promise<void> {
   });
 }
 
+test("of two members that are removed at once, one stays and takes writes", async () => {
+  cluster = await LocalCluster.start(2);
+  await cluster.write(await cluster.leader(), "key", "before");
+  const members = cluster.names.map((name) => cluster.node(name).member);
+  const { member: leader } = cluster.node(await cluster.leader());
+  const alone = () => members.find((of) => of.view.voters.join() === of.memberId);
+  // On a busy machine both may be refused, since the other member does not answer in time.
+  await cluster.eventually("one is left", async () => {
+    await Promise.allSettled(members.map(({ memberId }) => leader.removeMember(memberId)));
+    return alone() !== undefined;
+  });
+  const last = alone() as Member;
+  await cluster.eventually("it takes a write", async () => (await last.propose(put("key", "after"))).ok);
+  expect(membersOf(last.store()).map(({ id }) => id)).toEqual([last.memberId]);
+});
+
 describe("three members", () => {
   test("many writes at once from all members are each applied once", async () => {
     cluster = await LocalCluster.start(3);

@@ -220,6 +220,13 @@ describe("a leader", () => {
     expect(sent(effects)).toEqual([[b, message(1, accept(0, [command(1, "x")]))]]);
   });
 
+  test("over links that keep the order, the answer to a round for reads shows a loss", () => {
+    const config = configOf(a);
+    const asked = after(config, leader(config), broadcast("x"), { type: "request", request: { type: "read", id: 1 } });
+    const { effects } = after(config, asked, from(b, 1, { type: "heartbeatReply", held: 0, round: 1 }));
+    expect(sent(effects)).toEqual([[b, message(1, accept(0, [command(1, "x")]))]]);
+  });
+
   test("gives up when no majority answers for long", () => {
     const config = configOf(a, { silentHeartbeats: 2 });
     const once = after(config, leader(config), timeout("heartbeat"));

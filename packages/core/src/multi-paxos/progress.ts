@@ -36,7 +36,7 @@ export function overdueBy(round: number, progress: Progress): Progress {
  * what is in flight. What is overdue already stays so.
  */
 export function duringReads({ resendAfterHeartbeats }: Config, round: number, progress: Progress): Progress {
-  // With one heartbeat to wait, links keep the order, so the answer to this round shows a loss too.
+  // A setting of 1 assumes that links keep the order, so the answer to this round shows a loss too.
   const delay = resendAfterHeartbeats > 1 ? 1 : 0;
   return withOverdue(progress, (overdue) => (overdue >= round ? overdue + delay : overdue));
 }

@@ -183,7 +183,14 @@ describe("another history", () => {
     expect([a.errors, b.errors]).toEqual([[], []]);
   });
 
-  test("members restored from different snapshots, or not restored, do not begin together", () => {
+  test("members restored from different snapshots do not begin together", () => {
+    const [a, b] = [new Place("m1", 3, "founding", "hash"), new Place("m2", 3, "founding", "other hash")];
+    expect(a.meet(b)).toContain("different histories");
+    expect(b.meet(a)).toContain("different histories");
+    expect(admitted(a, b)).toEqual([false, false]);
+  });
+
+  test("a restored member and empty ones do not begin together", () => {
     const restored = new Place("m1", 3, "founding", "hash");
     const [, b, c] = placesOf(3) as [Place, Place, Place];
     expect(restored.meet(b)).toContain("different histories");

@@ -249,12 +249,16 @@ describe.each([
   });
 
   test("hasleader: a watch that starts without a leader is served once there is one", async () => {
+    client.close();
+    await served.close();
+    served = await serve({ electionMs: 600_000 }, open);
+    client = new ApiClient(served.address);
     served.backend.lead(null);
     const early = client.stream("Watch", "Watch", { hasleader: "true" });
     early.send({ create_request: { key } });
-    served.backend.fault = "noLeader";
+    // Calls of one connection arrive in order, so the server has seen the watch after this one.
+    await client.call("KV", "Range", { key, serializable: true });
     served.backend.lead(served.backend.memberId);
-    served.backend.fault = null;
     expect(await early.take(1)).toMatchObject([{ created: true }]);
     await client.call("KV", "Put", { key });
     expect((await early.take(2)).at(-1)).toMatchObject({ events: [{ kv: { key } }] });

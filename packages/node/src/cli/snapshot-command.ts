@@ -20,14 +20,16 @@ export async function snapshotSaveCommand(connection: Connection, file: string):
   demandNew(file);
   // Another command may save in the same file at the same time, for example a scheduled one.
   const partial = `${file}.${randomUUID().slice(0, 8)}.part`;
+  const progress = new Progress();
   const onSignal = (signal: "SIGINT" | "SIGTERM"): void => {
+    progress.clear();
     rmSync(partial, { force: true });
     process.exit(128 + constants.signals[signal]);
   };
   const endpoint = await withAnyMember(connection, async (member) => {
     process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
     try {
-      await receive(member.stream(snapshot()), partial);
+      await receive(member.stream(snapshot()), partial, progress);
       await inspect(partial);
       await nameIt(partial, file);
     } catch (error) {
@@ -72,9 +74,8 @@ async function nameIt(partial: string, file: string): Promise<void> {
 
 type Piece = { readonly blob: Uint8Array; readonly remaining_bytes: number };
 
-async function receive(pieces: AsyncIterable<Piece>, file: string): Promise<void> {
+async function receive(pieces: AsyncIterable<Piece>, file: string, progress: Progress): Promise<void> {
   const target = await open(file, "w", 0o600);
-  const progress = new Progress();
   try {
     let received = 0;
     let remaining: number | null = null;

@@ -6,7 +6,7 @@ import { readSnapshotFile, SnapshotFileError } from "../server/snapshot-reader.t
 import type { SnapshotContent } from "../server/snapshot-reader.ts";
 import { Progress } from "./progress.ts";
 
-/** A check reads the file twice, for its hash and for its pages. So does a restore after that. */
+/** A check reads the file twice, for its hash and for its pages. A restore then reads it twice more. */
 const PASSES = 2;
 
 /**

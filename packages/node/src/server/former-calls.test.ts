@@ -6,7 +6,7 @@ import { keyCountOf, storeMachine } from "../store/index.ts";
 import { del, put } from "../store/testing/requests.ts";
 import { fileOf } from "../testing/file-bytes.ts";
 import { LocalCluster } from "../testing/local-cluster.ts";
-import { withFormerFields } from "./former-calls.ts";
+import { withFormerFields, withFormerNames } from "./former-calls.ts";
 import type { Member } from "./member.ts";
 import { readSnapshotFile } from "./snapshot-reader.ts";
 
@@ -21,8 +21,10 @@ beforeEach(async () => {
 afterEach(() => cluster.close());
 
 test("a status has its former names", () => {
-  const { term, index, appliedIndex, ...others } = member.status();
-  expect(others).toMatchObject({ raftTerm: term, raftIndex: index, raftAppliedIndex: appliedIndex });
+  const { raftTerm, raftIndex, raftAppliedIndex, ...status } = member.status();
+  expect([raftTerm, raftIndex, raftAppliedIndex]).toEqual([status.term, status.index, status.appliedIndex]);
+  const lagging = withFormerNames({ ...status, term: 2, index: 9, appliedIndex: 5 });
+  expect(lagging).toMatchObject({ raftTerm: 2, raftIndex: 9, raftAppliedIndex: 5 });
 });
 
 test("a snapshot without await has the store at the time of the call", async () => {

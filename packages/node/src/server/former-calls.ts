@@ -21,7 +21,7 @@ export function withFormerNames(status: MemberStatus): MemberStatus & FormerStat
   return { raftTerm: status.term, raftIndex: status.index, raftAppliedIndex: status.appliedIndex, ...status };
 }
 
-/** A snapshot that is used without `await`. Its unsaved pages are encoded in one turn, so other clients may have to wait. */
+/** A snapshot that is used without `await`. Deletions are finished and unsaved pages encoded in one turn, so other clients may have to wait. */
 export type FormerBackup = Pick<Backup, "size" | "chunks">;
 
 /** Gives a promised snapshot the fields of a snapshot of `store`, which is only made if one of them is read. */
@@ -30,13 +30,16 @@ export function withFormerFields(
   store: StoreState,
   header: Parameters<typeof snapshotFile>[1],
 ): Promise<Backup> & FormerBackup {
+  // If the caller does not wait for the promise, its error would end the process.
+  promised.catch(() => undefined);
   let backup: Backup | null = null;
   const atOnce = (): Backup => {
-    // This caller does not wait for the promise, so its error would end the process.
-    promised.catch(() => undefined);
     if (membersOf(store).length === 0) throw new MemberError("noLeader");
     return (backup ??= snapshotFile(store, header));
   };
-  const fields = { size: { get: () => atOnce().size }, chunks: { get: () => atOnce().chunks } };
+  const fields = {
+    size: { enumerable: true, get: () => atOnce().size },
+    chunks: { enumerable: true, get: () => atOnce().chunks },
+  };
   return Object.defineProperties(promised, fields) as Promise<Backup> & FormerBackup;
 }
