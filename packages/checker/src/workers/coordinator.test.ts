@@ -41,7 +41,13 @@ async function exchange(
   );
   for (const order of await Promise.all(found)) expect(order).toEqual({ type: "compare", offers: [offer, offer] });
   const compared = [distinct, 0].map((distinct, part) =>
-    coordinator.meet(part, { type: "compared", distinct, tables, isMemoryFull: isMemoryFull && part === 1 }),
+    coordinator.meet(part, {
+      type: "compared",
+      distinct,
+      tables,
+      isMemoryFull: isMemoryFull && part === 1,
+      extent: { depth: 3 + part, isOutOfBudget: part === 0 },
+    }),
   );
   const [first, second] = await Promise.all(compared);
   expect(second).toEqual(first);
@@ -56,7 +62,10 @@ test("the searches end when a whole level has nothing new, even if it was compar
   expect(await exchange(coordinator, 12, [true, false])).toMatchObject({ type: "go", isNextLevel: false });
   expect(calls).toBe(1);
   expect(await exchange(coordinator, 12, [true, true])).toMatchObject({ type: "go", isNextLevel: true });
-  expect(await exchange(coordinator, 12, [true, true])).toEqual({ type: "end" });
+  expect(await exchange(coordinator, 12, [true, true])).toEqual({
+    type: "end",
+    extent: { depth: 4, isOutOfBudget: true },
+  });
 });
 
 test("a search that is past the run of a violation does not stop one that is still before it", async () => {

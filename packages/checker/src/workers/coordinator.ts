@@ -127,7 +127,11 @@ export class Coordinator {
     if (distinct >= this.#statesMax) return { type: "stop", limit: "max-states" };
     if (this.#isWholeLevel) {
       const comparesOrders = compared.some(({ dependsOnOrder }) => dependsOnOrder === true);
-      if (distinct === this.#distinct) return { type: "end", ...(comparesOrders ? { comparesOrders } : {}) };
+      const extent = {
+        depth: compared.reduce((most, report) => Math.max(most, report.extent.depth), 0),
+        isOutOfBudget: compared.some((report) => report.extent.isOutOfBudget),
+      };
+      if (distinct === this.#distinct) return { type: "end", extent, ...(comparesOrders ? { comparesOrders } : {}) };
       this.#distinct = distinct;
     }
     const room = Math.max(1, Math.floor((this.#statesMax - distinct) / this.#parts));

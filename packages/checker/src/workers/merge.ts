@@ -18,9 +18,12 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
   const found =
     results.find((result) => result.limit === null && !isComplete(result) && !isNeedless(result)) ??
     failedByOrders(results);
-  const stopped = results.find(({ limit }) => limit !== null);
-  const isWhole = found === undefined && stopped === undefined;
+  // A search without waiting states may have ended long before the others.
+  const limited = results.filter(({ limit }) => limit !== null);
+  const stopped = limited.find(({ queued }) => queued > 0) ?? limited[0];
+  const isWhole = (found === undefined || hasSeenAll(found)) && stopped === undefined;
   const properties = propertiesOf(results, found, isWhole);
+  const missing = (): readonly string[] => sentencesOf(results.flatMap(({ fieldsSeen }) => fieldsSeen ?? []));
   const isUnreached = properties.some(({ verdict }) => verdict === "unreached");
   return {
     generated,
@@ -48,7 +51,8 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     passedOver: sum(({ passedOver }) => passedOver),
     calls: sum(({ calls }) => calls),
     isConstrained: results.some(({ isConstrained }) => isConstrained),
-    ...(isWhole ? { missingFields: sentencesOf(results.flatMap(({ fieldsSeen }) => fieldsSeen ?? [])) } : {}),
+    ...(isWhole ? { missingFields: missing() } : {}),
+    ...(found === undefined && stopped?.limit === "max-depth" ? { missingToDepth: missing() } : {}),
     ...(results[0]?.hasPrefix === true ? { hasPrefix: true } : {}),
     ...(results[0]?.oddOptions === undefined ? {} : { oddOptions: results[0].oddOptions }),
     quiescent: sum(({ quiescent }) => quiescent),
@@ -62,6 +66,11 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     ...(stopped?.variety === undefined ? {} : { variety: stopped.variety }),
     ...(stopped?.pile === undefined ? {} : { pile: stopped.pile }),
   };
+}
+
+/** Whether the search itself has ended without a finding or a limit. The second search of `kept-messages.ts` may have failed. */
+export function hasSeenAll(result: RunResult): boolean {
+  return isComplete(result) || result.failure?.isOfSecondSearch === true;
 }
 
 /** The failure that only the orders of fields in all searches together show, if any. No single path leads to it. */
@@ -84,10 +93,14 @@ function propertiesOf(
       const own = found?.properties[index];
       if (own?.verdict === "violated") return own;
       const isUnreached = kind === "quiescent" && results.every(({ quiescent }) => quiescent === 0);
-      const verdict = isWhole ? (isUnreached ? "unreached" : "holds") : "unknown";
+      // A failure of the second search makes the properties unknown that it has not confirmed.
+      const isInDoubt =
+        found !== undefined && results.some(({ properties }) => properties[index]?.verdict === "unknown");
+      const isKnown = isWhole && !isInDoubt;
+      const verdict = isKnown ? (isUnreached ? "unreached" : "holds") : "unknown";
       const isKept = verdict === "holds" && results.some(({ properties }) => properties[index]?.keepsMessages === true);
       const kept = isKept ? ({ keepsMessages: true } as const) : {};
-      const isBounded = isWhole && results.some(({ properties }) => properties[index]?.isBounded === true);
+      const isBounded = isKnown && results.some(({ properties }) => properties[index]?.isBounded === true);
       const bounded = isBounded ? { isBounded } : {};
       return { name, kind, ...(isOfNode === undefined ? {} : { isOfNode }), verdict, trace: null, ...kept, ...bounded };
     }

@@ -1,13 +1,13 @@
 /** Explores one spec with several threads. */
 
 import { strayTimeout } from "../cluster/timers.ts";
-import { isComplete } from "../run.ts";
 import type { Progress, RunResult } from "../run.ts";
 import { EXIT, UserError } from "../exit.ts";
 import { engineSource } from "./fresh-engine.ts";
 import { blameUncaught } from "../uncaught.ts";
 import { errorOf, moduleAt, startThread } from "./thread.ts";
 import { Coordinator, NOT_CALLED } from "./coordinator.ts";
+import { hasSeenAll } from "./merge.ts";
 import type { Task, TaskMessage } from "./task.ts";
 
 /**
@@ -73,7 +73,7 @@ export async function runTogether(
       ),
     );
     const result = coordinator.result();
-    const fault = isComplete(result) ? strayTimeout(result.timers) : null;
+    const fault = hasSeenAll(result) ? strayTimeout(result.timers) : null;
     if (fault !== null) throw new UserError(EXIT.load, `${work.title}: ${fault}.`);
     return result;
   } finally {

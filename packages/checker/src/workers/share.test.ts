@@ -9,6 +9,7 @@ import type { Order, Report } from "./share.ts";
 
 test("several searches report a misspelt field once", async () => {
   expect((await runInParts(misspeltCounter(), 2, 1)).missingFields).toEqual([MISSPELT]);
+  expect((await runInParts(misspeltCounter(), 2, 1, { depthMax: 3 })).missingToDepth).toEqual([MISSPELT]);
 });
 
 test("a missing field that one search reads is reported unless another one has met it", async () => {

@@ -11,6 +11,13 @@ const DIFFERENT =
   "its threads find other states, or find them in another order. Each thread loads the spec: remove what differs each " +
   "time, such as Math.random() or the time, or run it without --workers";
 
+/** The facts that the second search of `kept-messages.ts` depends on. Each search makes it, so all need those of the whole. */
+export interface Extent {
+  readonly depth: number;
+  /** Whether a run stops only because timers have used up their budgets. */
+  readonly isOutOfBudget: boolean;
+}
+
 /** What a waiting search reports. All wait with the same type of report. */
 export type Report =
   /** The work may be divided. Until then, all must have found the same: each takes its states by their places in the queue. */
@@ -33,6 +40,7 @@ export type Report =
       readonly isMemoryFull: boolean;
       /** Whether it knows a function that depends on the order of fields. */
       readonly dependsOnOrder?: boolean;
+      readonly extent: Extent;
     };
 
 /** An order to a waiting search. */
@@ -51,7 +59,7 @@ export type Order =
       readonly isNextLevel: boolean;
     }
   /** All states were expanded. If a function depends on the order of fields, the results have to show the orders. */
-  | { readonly type: "end"; readonly comparesOrders?: true }
+  | { readonly type: "end"; readonly extent: Extent; readonly comparesOrders?: true }
   | { readonly type: "stop"; readonly limit: LimitName };
 
 /** The others, as far as a search needs to know them. */
@@ -143,7 +151,8 @@ export class SharedSearch {
     const explorer = this.#explorer;
     const { ownSize: distinct, ownTables: tables } = states;
     const dependsOnOrder = this.#fieldOrders?.hasDependent === true;
-    const order = await this.#share.meet({ type: "compared", distinct, tables, isMemoryFull, dependsOnOrder });
+    const extent = { depth: explorer.depth, isOutOfBudget: explorer.outOfBudget > 0 };
+    const order = await this.#share.meet({ type: "compared", distinct, tables, isMemoryFull, dependsOnOrder, extent });
     explorer.takeBack(states);
     if (order.type === "go") {
       states.use(order.tables);
@@ -153,8 +162,13 @@ export class SharedSearch {
     }
     this.#isOver = true;
     this.comparesOrders = order.type === "end" && order.comparesOrders === true;
-    if (order.type === "stop") explorer.stop(order.limit);
-    else explorer.finish();
+    // A search that has expanded all of its own states is incomplete too, if the others have not.
+    if (order.type === "stop") explorer.ending ??= { type: "limit", limit: order.limit };
+    if (order.type === "end") {
+      explorer.depth = order.extent.depth;
+      if (order.extent.isOutOfBudget) explorer.outOfBudget ||= 1;
+    }
+    explorer.finish();
   }
 }
 
