@@ -108,6 +108,12 @@ test.each(["#meta", "##meta", "#unserializable", "a#meta", "__proto__"])(
   },
 );
 
+test.each(["#bigint", "#tup", "#set", "#map"])("a field named %s does not look like the format's own form", (name) => {
+  const trace: Trace = [{ action: null, state: { x: { [name]: [1] } } }];
+  expect(written(trace)).toMatchObject({ states: [{ x: { [`#${name}`]: [1] } }] });
+  expect(fromItf(written(trace)).trace).toEqual(trace);
+});
+
 test("a file that is nested deeper than the stack gets the same message", () => {
   const text = JSON.stringify(toItf([{ action: null, state: { deep: "here" } }], origin));
   const json: unknown = JSON.parse(text.replace('"here"', "[".repeat(50_000) + "]".repeat(50_000)));

@@ -4,8 +4,8 @@
  * `loop` is the index of the state that follows the last one, if the trace is a run without an end.
  *
  * Values that the format has no form for are written as `{"#unserializable": "..."}`, as it requires: null as the text `null`,
- * a byte string as `#` and hexadecimal digits. Plain lists become sequences, records stay records. A spec's own name `#meta` or
- * `#unserializable` gets one more `#` in front.
+ * a byte string as `#` and hexadecimal digits. Plain lists become sequences, records stay records. A spec's own name that has a
+ * meaning in the format, such as `#meta` or `#set`, gets one more `#` in front.
  */
 
 import type { Plain } from "@quorate/core";
@@ -126,7 +126,7 @@ function fromValue(value: unknown, depth: number): Plain {
 type Fields<T> = { readonly [field: string]: T };
 
 /** Names with a meaning in the format, and those that they become. */
-const RESERVED = /^#+(?:meta|unserializable)$/;
+const RESERVED = /^#+(?:meta|unserializable|bigint|tup|set|map)$/;
 
 function toName(field: string): string {
   return RESERVED.test(field) ? `#${field}` : field;
