@@ -15,11 +15,14 @@ export interface BudgetLine {
   readonly spent: IdMap;
 }
 
+/** States contain only whole numbers, so a time with a half is a text, such as "1.5". */
+export type Time = number | string;
+
 /**
  * By node: the time until each of its running timers fires. Of those that were running when the cluster became synchronous, only the
  * longest possible time is known.
  */
-export type TimeLeft = { readonly [node: string]: { readonly [timer: string]: number | { readonly atMost: number } } };
+export type TimeLeft = { readonly [node: string]: { readonly [timer: string]: Time | { readonly atMost: Time } } };
 
 /** The conditions of one state: remaining budgets and partition. */
 export type Conditions = {

@@ -6,7 +6,7 @@ import { IdMap } from "../engine/id-map.ts";
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
 import { Table } from "../engine/table.ts";
 import { Hasher } from "../values/hash.ts";
-import type { ConditionsTable, TimeLeft } from "./budgets.ts";
+import type { ConditionsTable, Time, TimeLeft } from "./budgets.ts";
 import type { NodeEvent, Synchrony } from "./cluster.ts";
 import type { Local } from "./local.ts";
 import type { Outcomes } from "./outcomes.ts";
@@ -29,6 +29,9 @@ export class Clocks {
   /**
    * The greatest common divisor of all lengths, in steps of which time passes. Shorter steps would be further states, and no further
    * order of events: lengths in milliseconds would make a search endless.
+   *
+   * With strongly fair timers it is half of that. It then matters whether an event comes just before a timer is due or at that moment,
+   * and with whole steps no event could come within the shortest length.
    */
   readonly #unit: number;
   readonly since: NonNullable<Synchrony<Signature>["since"]>;
@@ -45,14 +48,16 @@ export class Clocks {
   /** By conditions. */
   readonly #hasTimers: (boolean | undefined)[] = [];
 
+  /** @param isStrong whether timers are strongly fair */
   constructor(
     { timers, since = "sometime", phases = "any" }: Synchrony<Signature>,
     conditions: ConditionsTable,
     outcomes: Outcomes,
+    isStrong: boolean,
   ) {
     this.#lengths = timers;
     const lengths = Object.values<number | undefined>(timers).flatMap((length) => length ?? []);
-    this.#unit = lengths.length === 0 ? 1 : lengths.reduce(commonDivisor);
+    this.#unit = (lengths.length === 0 ? 1 : lengths.reduce(commonDivisor)) / (isStrong ? 2 : 1);
     this.since = since;
     this.#phases = phases;
     this.#conditions = conditions;
@@ -139,7 +144,7 @@ export class Clocks {
   /** The time until the next timer has to fire; 0 if none is running. */
   #deadline(conditions: number): number {
     const all = Object.values(this.#timeLeft(conditions) ?? {}).flatMap((timers) => Object.values(timers));
-    return all.length === 0 ? 0 : smallest(all.map((left) => (typeof left === "object" ? left.atMost : left)));
+    return all.length === 0 ? 0 : smallest(all.map((left) => Number(typeof left === "object" ? left.atMost : left)));
   }
 
   /** The conditions after some time. */
@@ -147,7 +152,8 @@ export class Clocks {
     if (time === 0) return conditions;
     const later = Object.entries(this.#timeLeft(conditions) ?? {}).map(([node, timers]) => {
       const left = Object.entries(timers).map(
-        ([timer, now]) => [timer, typeof now === "object" ? { atMost: now.atMost - time } : now - time] as const,
+        ([timer, now]) =>
+          [timer, typeof now === "object" ? { atMost: minus(now.atMost, time) } : minus(now, time)] as const,
       );
       return [node, Object.fromEntries(left)] as const;
     });
@@ -193,6 +199,11 @@ function timerChangeOf(event: NodeEvent<Signature>): TimerChange {
   const fired = input?.type === "timeout" ? [{ type: "clearTimer", timer: input.timer } as const] : [];
   const effects = event.effects.filter((effect) => effect.type === "setTimer" || effect.type === "clearTimer");
   return { node, clearsAll: event.type === "start", steps: [...fired, ...effects] };
+}
+
+function minus(left: Time, time: number): Time {
+  const rest = Number(left) - time;
+  return Number.isInteger(rest) ? rest : String(rest);
 }
 
 function without(timers: TimeLeft[string], timer: string): TimeLeft[string] {

@@ -200,7 +200,7 @@ export class ClusterSystem implements System, ClusterLayout {
   #synchronousPhase(): SynchronousPhase | null {
     const { options, from, outcomes, links } = this;
     if (options.synchrony === undefined || links === null) return null;
-    const clocks = new Clocks(options.synchrony, this.conditions, outcomes);
+    const clocks = new Clocks(options.synchrony, this.conditions, outcomes, options.fairness?.timeout === "strong");
     const [writer, actions, clients, forgeries] = [this.#writer, this.#actions, this.#clients, this.#forgeries];
     const parts = { from, layout: this, outcomes, links, writer, actions, clients, clocks, forgeries };
     return new SynchronousPhase({ ...parts, histories: this.histories, options: this.#options });

@@ -22,6 +22,12 @@ type Name = (typeof NODES)[number];
 type Node = { readonly isUp: boolean; readonly timers: { [timer: string]: number }; readonly inbox: string[] };
 type State = { [name in Name]: Node } & { hasFired: boolean };
 
+interface Nodes {
+  readonly scripts: Scripts;
+  /** The number of ticks in a length of 1. */
+  readonly ticks: number;
+}
+
 interface Faults {
   readonly mayCrash: readonly Name[];
   readonly mustRestart: boolean;
@@ -32,13 +38,19 @@ interface Faults {
 const inFlight = (state: State) => state.bob.inbox.length + state.cyn.inbox.length;
 
 /** The state after a change, and after a node has followed its script for an event. */
-function after(scripts: Scripts, state: State, name: Name, event: string, change: (next: State) => unknown = () => {}) {
+function after(
+  { scripts, ticks }: Nodes,
+  state: State,
+  name: Name,
+  event: string,
+  change: (next: State) => unknown = () => {},
+) {
   const next = structuredClone(state);
   change(next);
   if (!next[name].isUp) return next;
   if (name === "bob" && event === "alarm") next.hasFired = true;
   for (const effect of scripts[name]?.[event] ?? []) {
-    if (effect.type === "setTimer") next[name].timers[effect.timer] = LENGTHS[effect.timer] ?? 0;
+    if (effect.type === "setTimer") next[name].timers[effect.timer] = ticks * (LENGTHS[effect.timer] ?? 0);
     if (effect.type === "clearTimer") delete next[name].timers[effect.timer];
     if (effect.type === "send") next[effect.to as string as Name].inbox.push(effect.message.type);
   }
@@ -53,43 +65,43 @@ const timersOf = (state: State) =>
   NODES.flatMap((name) => Object.entries(state[name].timers).map(([timer, left]) => ({ name, timer, left })));
 
 /** While no message is in flight, a timer that is due fires; if none is, the clock ticks. */
-function clockOf(scripts: Scripts, { isStrong }: Faults, state: State): NaiveTransition<State>[] {
+function clockOf(nodes: Nodes, { isStrong }: Faults, state: State): NaiveTransition<State>[] {
   if (inFlight(state) > 0) return [];
   const due = timersOf(state).filter(({ left }) => left === 0);
   const fired = due.map(({ name, timer }) => ({
-    state: after(scripts, state, name, timer, (next) => delete next[name].timers[timer]),
+    state: after(nodes, state, name, timer, (next) => delete next[name].timers[timer]),
     task: { name: `${name} ${timer}`, isStrong },
   }));
   const ticked = timersOf(state).reduce((next, { name, timer, left }) => withTimer(next, name, timer, left - 1), state);
   return (due.length > 0 ? fired : [{ state: ticked }]).map((next) => ({ action: "clock", ...next, takesTime: true }));
 }
 
-function eventsOf(scripts: Scripts, faults: Faults, state: State, name: Name): NaiveTransition<State>[] {
+function eventsOf(nodes: Nodes, faults: Faults, state: State, name: Name): NaiveTransition<State>[] {
   const { isUp, inbox } = state[name];
   const owed = (task: string) => ({ name: `${task} ${name}`, isStrong: false });
   const turn = (next: State) => (next[name] = { isUp: !isUp, timers: {}, inbox: next[name].inbox });
   const arrivals = inbox.slice(0, 1).map((type) => ({
     action: "deliver",
-    state: after(scripts, state, name, type, (next) => next[name].inbox.shift()),
+    state: after(nodes, state, name, type, (next) => next[name].inbox.shift()),
     task: owed(type),
   }));
   const lies = faults.forged.filter(({ to }) => to === name);
   const crashOrRestart = {
     action: isUp ? "crash" : "restart",
-    state: after(scripts, state, name, "start", turn),
+    state: after(nodes, state, name, "start", turn),
     task: !isUp && faults.mustRestart ? owed("restart") : undefined,
   };
   return [
     ...arrivals,
-    ...lies.map(({ type }) => ({ action: "forge", state: after(scripts, state, name, type) })),
+    ...lies.map(({ type }) => ({ action: "forge", state: after(nodes, state, name, type) })),
     ...(faults.mayCrash.includes(name) ? [crashOrRestart] : []),
   ];
 }
 
-function ticking(scripts: Scripts, faults: Faults): NaiveSystem<State, State> {
+function ticking(nodes: Nodes, faults: Faults): NaiveSystem<State, State> {
   const node = (): Node => ({ isUp: true, timers: {}, inbox: [] });
   const blank: State = { bob: node(), cyn: node(), hasFired: false };
-  const started = NODES.reduce((state, name) => after(scripts, state, name, "start"), blank);
+  const started = NODES.reduce((state, name) => after(nodes, state, name, "start"), blank);
   // The first timers have any time left.
   const initial = timersOf(started).reduce(
     (states, { name, timer, left }) =>
@@ -101,7 +113,7 @@ function ticking(scripts: Scripts, faults: Faults): NaiveSystem<State, State> {
     successors: (state) =>
       state.hasFired
         ? []
-        : [...clockOf(scripts, faults, state), ...NODES.flatMap((name) => eventsOf(scripts, faults, state, name))],
+        : [...clockOf(nodes, faults, state), ...NODES.flatMap((name) => eventsOf(nodes, faults, state, name))],
     view: (state) => state,
     properties: { eventually: { fires: (state) => state.hasFired } },
     constraint: (state) => inFlight(state) <= MESSAGES_MAX,
@@ -147,7 +159,11 @@ test.each(["weak", "strong"] as const)(
         to: to as string as Name,
         type: message.type,
       }));
-      const [expected] = naiveRuns(ticking(scripts, { mayCrash, mustRestart, isStrong, forged }), STATES_MAX) ?? [];
+      const [expected] =
+        naiveRuns(
+          ticking({ scripts, ticks: isStrong ? 2 : 1 }, { mayCrash, mustRestart, isStrong, forged }),
+          STATES_MAX,
+        ) ?? [];
       if (expected === undefined) return;
       const { properties, failure } = await run(subject);
       expect(failure).toBeNull();

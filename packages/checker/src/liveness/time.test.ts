@@ -141,3 +141,25 @@ test("a node that restarts again and again may set another one's timer in time",
   });
   expect(ending).toMatch(/may repeat for ever/);
 });
+
+describe.each([1, 300])("a strongly fair timer of length %i need not fire if it is set again halfway", (length) => {
+  const bob = { start: [set("alarm")], beat: [set("alarm")] };
+  const options: Options = {
+    synchrony: { timers: { tick: length, alarm: length }, since: "start" },
+    fairness: { timeout: "strong" },
+  };
+
+  test.each<[string, NonNullable<Options["faults"]>]>([
+    ["a liar", { byzantine: ["ada"] }],
+    ["a node that restarts", { crashRecovery: "unlimited", mayCrash: ["ada"] }],
+  ])("by %s", async (_, faults) => {
+    const constraint: Options["constraint"] = (s) => s.messages.length <= 1;
+    const ending = await alarm({ ada: { start: [send("bob", "beat")] }, bob }, { ...options, faults, constraint });
+    expect(ending).toMatch(/may repeat for ever/);
+  });
+
+  test("by two nodes that take turns, while one alone is not enough", async () => {
+    expect(await alarm({ ada, cyn: ada, bob }, options)).toMatch(/may repeat for ever/);
+    expect(await alarm({ ada, bob }, options)).toBe("holds");
+  });
+});

@@ -101,8 +101,13 @@ export function naiveCluster(
 
   const isByzantine = (id: string): boolean => options.faults?.byzantine?.includes(id) === true;
 
-  const lengths: { readonly [timer: string]: number | undefined } = options.synchrony?.timers ?? {};
-  const known = Object.values(lengths).flatMap((length) => length ?? []);
+  const declared: { readonly [timer: string]: number | undefined } = options.synchrony?.timers ?? {};
+  /** With strongly fair timers, each length has twice as many steps. */
+  const scale = options.fairness?.timeout === "strong" ? 2 : 1;
+  const lengths = Object.fromEntries(
+    Object.entries(declared).map(([timer, length]) => [timer, length && scale * length]),
+  );
+  const known = Object.values(declared).flatMap((length) => length ?? []);
   /** Time passes in steps of the largest number that divides all lengths. */
   let unit = smallest(known);
   while (known.some((length) => length % unit !== 0)) unit--;
