@@ -83,6 +83,15 @@ describe("a value that is not plain is reported with its place", () => {
     const shared = { n: 1 };
     expect(plainFault([shared, shared])).toBe(null);
   });
+
+  test("a value without an end is a fault", () => {
+    const endless = (): object => ({
+      get next() {
+        return endless();
+      },
+    });
+    expect(plainFault(endless())).toEqual({ path: "", found: "nested more than 100000 deep" });
+  });
 });
 
 describe("difference", () => {

@@ -9,6 +9,9 @@ export type PlainFault = {
   readonly found: string;
 };
 
+/** Far deeper than any real value. Getters can make one without an end, which would fill the memory. */
+const DEPTH_MAX = 100_000;
+
 /** The first fault of `value` in reading order, or null if it is plain. */
 export function plainFault(value: unknown): PlainFault | null {
   // A loop, since the value is unknown and may be deeper than the stack.
@@ -18,6 +21,7 @@ export function plainFault(value: unknown): PlainFault | null {
     const found = within.has(part) ? "a cycle" : ownFault(part);
     if (found !== null) return { path: open.map(lastPlace).join(""), found };
     if (typeof part === "object" && part !== null && !(part instanceof Uint8Array)) {
+      if (open.length === DEPTH_MAX) return { path: "", found: `nested more than ${DEPTH_MAX} deep` };
       open.push({ object: part, parts: Array.isArray(part) ? part : Object.values(part), read: 0 });
       within.add(part);
     }
