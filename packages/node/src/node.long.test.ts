@@ -43,6 +43,7 @@ async function follows(again: RunningNode, m4: string): Promise<void> {
   });
 }
 
+// The leader refuses the second removal, and so would the store: each has its own tests.
 test("of two members that are removed at once, one stays and takes writes", async () => {
   cluster = await LocalCluster.start(2);
   await cluster.write(await cluster.leader(), "key", "before");

@@ -195,6 +195,8 @@ describe("a leader", () => {
     const asked = after(config, busy, { type: "request", request: { type: "reportLoss", node: b } });
     expect(sent(asked.effects)).toEqual([[b, message(1, { type: "heartbeat", chosen: 0, round: 1 })]]);
     expect(sent(after(config, asked, reply(1)).effects)).toEqual(again);
+    const reading = after(config, asked, { type: "request", request: { type: "read", id: 1 } });
+    expect(sent(after(config, reading, reply(1)).effects)).toEqual(again);
   });
 
   test("repeats proposals to an acceptor that was silent, as one whose disk hung, with its first answer", () => {

@@ -17,9 +17,9 @@ const PASSES = 2;
 export async function withSnapshot<T>(
   path: string,
   use: (content: SnapshotContent & { readonly size: number }) => T | Promise<T>,
+  progress: Pick<Progress, "show" | "clear"> = new Progress(),
 ): Promise<T> {
   const file = opened(path);
-  const progress = new Progress();
   try {
     const status = fstatSync(file);
     if (status.isFIFO())

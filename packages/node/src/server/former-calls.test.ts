@@ -6,7 +6,7 @@ import { keyCountOf, storeMachine } from "../store/index.ts";
 import { del, put } from "../store/testing/requests.ts";
 import { fileOf } from "../testing/file-bytes.ts";
 import { LocalCluster } from "../testing/local-cluster.ts";
-import { withFormerFields, withFormerNames } from "./former-calls.ts";
+import { commandOf, withFormerFields, withFormerNames } from "./former-calls.ts";
 import type { Member } from "./member.ts";
 import { readSnapshotFile } from "./snapshot-reader.ts";
 
@@ -31,7 +31,8 @@ test("a snapshot without await has the store at the time of the call", async () 
   const keys = Array.from({ length: 3_000 }, (_, at) => `${at % 3}/${at}`);
   await Promise.all(keys.map((key) => member.propose(put(key, key))));
   const { revision } = await member.propose(del("0", "2"));
-  const { size, chunks } = member.snapshot();
+  // Spread, since its fields were those of a plain record.
+  const { size, chunks } = { ...member.snapshot() };
   await member.propose(put("later", ""));
   // This one stores pages that the first one has not read yet.
   expect((await member.snapshot()).revision).toBe(revision + 1);
@@ -42,7 +43,9 @@ test("a snapshot without await has the store at the time of the call", async () 
 });
 
 test("a session opens without limits", async () => {
-  const opened = await member.propose({ type: "sessionOpen", nonce: "0123456789abcdef" });
+  const opening = { type: "sessionOpen", nonce: "0123456789abcdef" } as const;
+  expect(commandOf(opening)).toEqual({ ...opening, limits: null });
+  const opened = await member.propose(opening);
   expect(opened).toMatchObject({ ok: true, value: { type: "sessionOpened" } });
 });
 
