@@ -24,7 +24,7 @@ type Answers = readonly number[] | null;
 /** An answer may itself be answered, and so on, so many times. */
 const ROUNDS_MAX = 4;
 
-/** In place of a sender's place: it may be anywhere. */
+/** In place of a sender's place: it may be anywhere, so any new answer refutes the search. */
 const ANYWHERE = 0x3fff_ffff;
 
 export class DeadMessages {
@@ -92,8 +92,10 @@ export class DeadMessages {
     for (let index = 0; index < answers.length; index++) {
       if (!this.isDead(answers[index] as number, round + 1)) return false;
     }
+    // In the last round, any further answer would bring the message back, even one that its sender ignores.
+    const sender = round === ROUNDS_MAX - 1 ? ANYWHERE : this.#senderOf(message);
     // Most messages die once for each pair of places.
-    if (this.#uses.get(pair, this.#senderOf(message)) === ABSENT) this.#use(pair, this.#senderOf(message));
+    if (this.#uses.get(pair, sender) === ABSENT) this.#use(pair, sender);
     return true;
   }
 

@@ -59,6 +59,23 @@ export class PrunedSystem extends Layer<ClusterSystem> {
     return [...locals.keys()].filter((node) => locals[node]?.value(words[node] as number).status === "down");
   }
 
+  /**
+   * Whether a step only uses up a budget or a message, in a search with equivalent local states. The local state in the full system
+   * may not have that step, and no later step needs it.
+   */
+  isNeedless(before: Int32Array, after: Int32Array): boolean {
+    if (this.#check === null) return false;
+    const { conditions, conditionsAt, slots } = this.below;
+    const isCut = (words: Int32Array): boolean => conditions.cut(words[conditionsAt] as number) !== null;
+    const count = (words: Int32Array, message: number): number =>
+      words.subarray(slots).filter((other) => other === message).length;
+    return (
+      after.subarray(0, conditionsAt).every((word, slot) => word === before[slot]) &&
+      isCut(before) === isCut(after) &&
+      after.subarray(slots).every((message) => count(after, message) <= count(before, message))
+    );
+  }
+
   override initial(sink: Sink): void {
     this.below.initial(this.#sink.before(sink));
   }

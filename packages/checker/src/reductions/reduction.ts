@@ -36,6 +36,9 @@ export interface Findings {
   readonly reached: ReadonlyMap<string, readonly number[]>;
 }
 
+/** See `fullPath`. */
+type FullPath = (path: readonly number[], isAboutStep?: boolean) => readonly number[];
+
 const DEAD_MESSAGES = "dead messages";
 
 const SYMMETRY = "symmetry";
@@ -251,9 +254,12 @@ export class Reduction {
   findings({ ending, reached }: Pick<Explorer, "ending" | "reached">): Findings {
     const pruned = this.#pruned;
     if (pruned === null) return { ending, reached: new Map([...this.#reached, ...reached]) };
-    const full = (path: readonly number[]): readonly number[] => fullPath(pruned, this.#system, path);
+    const full: FullPath = (path, isAboutStep) => fullPath(pruned, this.#system, path, isAboutStep);
     // A limit may end a refuted search. Its paths can't be run again: messages are back that had left the network.
-    const own = this.#isRefuted ? [] : [...reached];
+    const paths = this.#isRefuted ? [] : [...reached];
+    // A limit may also end it in the level in which a property first reads messages. That may hold only without the dead ones.
+    const readers = this.#system.sometimes.filter(readsMessages).map(({ name }) => name);
+    const own = paths.filter(([name]) => !readers.includes(name));
     const findings = {
       ending: endingOf(ending, this.#found, full),
       reached: new Map([...own.map(([name, path]) => [name, full(path)] as const), ...this.#reached]),
@@ -311,13 +317,11 @@ export class Reduction {
 }
 
 /** @param found a violation that was found before, for which a shorter trace was searched */
-function endingOf(
-  ending: Ending | null,
-  found: Ending | null,
-  full: (path: readonly number[]) => readonly number[],
-): Ending | null {
+function endingOf(ending: Ending | null, found: Ending | null, full: FullPath): Ending | null {
   if (ending === null) return found;
-  return ending.type === "limit" ? (found ?? ending) : { ...ending, path: full(ending.path) };
+  if (ending.type === "limit") return found ?? ending;
+  // A crash that breaks a `step` or `nodeSteps` property is never merged with a restart.
+  return { ...ending, path: full(ending.path, ending.type === "violated" && ending.kind === "refines") };
 }
 
 function readsMessages({ parts }: StatePredicate): boolean {

@@ -2,10 +2,13 @@
 
 import type { Cluster } from "../cluster/cluster.ts";
 import { Explorer } from "../engine/explorer.ts";
+import type { System } from "../engine/system.ts";
 import { Reduction } from "../reductions/reduction.ts";
+import type { Findings } from "../reductions/reduction.ts";
 import { systemOf } from "../subject.ts";
 import { AsymmetryError } from "../symmetry/asymmetry-error.ts";
 import { symmetryReduction } from "../symmetry/index.ts";
+import { enterLastStep } from "../trace/trace.ts";
 
 /** The parts that must be the same in both. */
 interface Verdict {
@@ -15,6 +18,9 @@ interface Verdict {
   /** The `sometimes` properties that are reached, with the lengths of the shortest traces to them. */
   readonly reached: { readonly [name: string]: number };
 }
+
+/** The kinds of properties that can be tested at the end of a path. */
+type Kind = "always" | "step" | "nodeStep" | "refines" | "quiescent" | "sometimes";
 
 export interface Comparison {
   readonly verdict: Verdict;
@@ -62,13 +68,17 @@ export function compareWithFull(
   full: Explorer,
   { withSymmetry, mayThrow = false }: ComparisonOptions,
 ): Comparison | null {
-  const { reduction, explorer } = searchReduced(subject, withSymmetry);
+  const { system, reduction, explorer } = searchReduced(subject, withSymmetry);
   const { ending } = explorer;
   if (ending?.type === "failed" && ending.error instanceof AsymmetryError) return null;
-  const [expected, found] = [verdictOf(full, mayThrow), verdictOf(reduction.findings(explorer), mayThrow)];
+  const findings = reduction.findings(explorer);
+  const [expected, found] = [verdictOf(full, mayThrow), verdictOf(findings, mayThrow)];
   if (JSON.stringify(expected) !== JSON.stringify(found)) {
     throw new Error(`the full search found ${JSON.stringify(expected)}, the reduced one ${JSON.stringify(found)}`);
   }
+  checkTraces(system, findings);
+  // The first violation is reported if a limit ends the search for a shorter trace.
+  checkTraces(system, reduction.findings({ ending: null, reached: new Map() }));
   const { on, off } = reduction.report;
   if (expected.violated === null) {
     // A limit could have ended the search there, and that violation would then be reported.
@@ -88,8 +98,24 @@ export function compareWithFull(
   };
 }
 
+/** @throws Error if a path through the full system does not end with the state or the step that it is reported for */
+function checkTraces(system: System, { ending, reached }: Findings): void {
+  const check = (kind: Kind, name: string, path: readonly number[]): void => {
+    enterLastStep(system, path);
+    const holds = system[kind].find((property) => property.name === name)?.test();
+    if (holds !== (kind === "sometimes")) throw new Error(`the trace of ${name} leads somewhere else`);
+  };
+  for (const [name, path] of reached) check("sometimes", name, path);
+  if (ending?.type !== "violated" || ending.kind === "deadlock") return;
+  // A refinement that begins wrongly has no step.
+  if (ending.kind !== "refines" || ending.path.length > 1) check(ending.kind, ending.name, ending.path);
+}
+
 /** Explores a cluster with reductions from its first state on. */
-export function searchReduced(subject: Cluster, withSymmetry = true): { reduction: Reduction; explorer: Explorer } {
+export function searchReduced(
+  subject: Cluster,
+  withSymmetry = true,
+): { system: System; reduction: Reduction; explorer: Explorer } {
   const system = systemOf(subject);
   const symmetry = withSymmetry ? symmetryReduction(subject, system) : null;
   const reduction = new Reduction(system, {}, symmetry, false, 1);
@@ -98,7 +124,7 @@ export function searchReduced(subject: Cluster, withSymmetry = true): { reductio
     explorer.advance(100);
     explorer = reduction.follow(explorer);
   }
-  return { reduction, explorer };
+  return { system, reduction, explorer };
 }
 
 function verdictOf({ ending, reached }: Pick<Explorer, "ending" | "reached">, mayThrow: boolean): Verdict {
