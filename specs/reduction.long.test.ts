@@ -17,6 +17,7 @@ import { compileModules } from "@quorate/checker/src/mutants/compile.ts";
 import { Linker } from "@quorate/checker/src/mutants/linker.ts";
 import { loadMutantSpec } from "@quorate/checker/src/mutants/load-mutant.ts";
 import type { Mutant } from "@quorate/checker/src/mutants/mutant.ts";
+import { reasonAgainstPruning } from "@quorate/checker/src/reductions/obstacles.ts";
 import { systemOf } from "@quorate/checker/src/subject.ts";
 import { AsymmetryError } from "@quorate/checker/src/symmetry/asymmetry-error.ts";
 import { symmetryReduction } from "@quorate/checker/src/symmetry/index.ts";
@@ -102,10 +103,14 @@ async function comparisonsOf(build: () => Subject, { property, kind }: Mutant): 
 
 /** Compares one full search with a reduced one, and with one that also uses symmetry. Both are reduced from their first state on. */
 function clusterComparisons(subject: Cluster, statesMax: number, mayThrow: boolean): readonly Compared[] {
+  // If dead messages stay, as on links that keep the order, a search without symmetry would be compared with itself.
+  const isPruned = reasonAgainstPruning(systemOf(subject)) === null;
+  const isSymmetric = exchangesNames(subject);
+  if (!isPruned && !isSymmetric) return ["other"];
   const full = searchInFull(subject, statesMax);
   if (full === null) return [];
-  const reduced = compareWithFull(subject, full, { withSymmetry: false, mayThrow });
-  const triesSymmetry = full.distinct <= STATES_MAX_FOR_SYMMETRY && exchangesNames(subject);
+  const reduced = isPruned ? compareWithFull(subject, full, { withSymmetry: false, mayThrow }) : null;
+  const triesSymmetry = full.distinct <= STATES_MAX_FOR_SYMMETRY && isSymmetric;
   // Null also if the edit treats some node differently, so that the declaration is refused.
   const both = triesSymmetry ? compareWithFull(subject, full, { withSymmetry: true, mayThrow }) : null;
   return [
