@@ -32,8 +32,8 @@ export class RefinedParts {
   /** The last transition, if it is a step between histories and nothing else that refinements read. */
   #before = ABSENT;
   #after = ABSENT;
-  /** Whether it was found possible. */
-  isPossible = false;
+  /** Whether all refinements have found it possible. */
+  #hasPassed = false;
   /** The parts that were read when the first state was expanded. */
   #first = -1;
   /** The parts that were read when the last one was. They are all on which its abstract states depend. */
@@ -51,7 +51,7 @@ export class RefinedParts {
     const last = refines.length - 1;
     // They are tested in this order, up to the first that does not hold.
     this.refinements = refines.map((refinement, index) =>
-      index === last ? new LastRefinement(refinement, () => this.#notePossible()) : refinement,
+      index === last ? new LastRefinement(refinement, () => (this.#hasPassed = true)) : refinement,
     );
     this.#from = parts.from;
     this.#layout = parts.layout;
@@ -88,8 +88,9 @@ export class RefinedParts {
    */
   hasToTest(node: number, outcome: number, before: number, after: number, conditions: number): boolean {
     const parts = this.#parts;
+    // The writer does not ask after each transition.
+    if (this.#hasPassed) this.keepIfPossible();
     this.#before = ABSENT;
-    this.isPossible = false;
     if ((parts & this.#messages) !== 0) return true;
     const { words, at } = this.#from;
     const { conditionsAt } = this.#layout;
@@ -110,14 +111,22 @@ export class RefinedParts {
     return this.#areChanged(before, after) && this.#possible.get(before, after) === ABSENT;
   }
 
-  /** Notes that the last transition is possible in all abstract models, unless that was found out by more than histories. */
-  #notePossible(): void {
-    if (this.#before === ABSENT) return;
+  /**
+   * Notes that the last transition is possible in all abstract models, if its test has shown that by histories alone. Call it after
+   * the transition was emitted: with symmetry, its twins are tested last.
+   *
+   * @returns whether it was noted
+   */
+  keepIfPossible(): boolean {
+    const isCandidate = this.#hasPassed && this.#before !== ABSENT;
+    this.#hasPassed = false;
+    if (!isCandidate) return false;
     // The test may have been the first one to read a node.
     const parts = this.refinements.reduce((all, refinement) => all | refinement.parts, 0);
-    this.isPossible = (parts & ~this.#historyParts) === 0;
-    if (this.isPossible) this.#possible.add(this.#before, this.#after, 1);
+    if ((parts & ~this.#historyParts) !== 0) return false;
+    this.#possible.add(this.#before, this.#after, 1);
     this.#before = ABSENT;
+    return true;
   }
 
   /** Whether the refinements read a history that differs between the two. */

@@ -178,7 +178,7 @@ export class SuccessorWriter {
 
   /** Whether the last step need not be tested in other states. */
   #isTested(): boolean {
-    return !this.isSuspect || (!this.isNodeStepBroken && this.refined?.isPossible === true);
+    return !this.isSuspect || (!this.isNodeStepBroken && this.refined?.keepIfPossible() === true);
   }
 
   /** @param kept so many words are copied: the slots, and messages that keep their places */

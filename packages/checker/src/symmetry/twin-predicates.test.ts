@@ -2,7 +2,7 @@
 
 import { nodeId } from "@quorate/core";
 import { describe, expect, test } from "vitest";
-import type { Cluster, ClusterState } from "../cluster/cluster.ts";
+import type { Cluster, ClusterState, NodeEvent } from "../cluster/cluster.ts";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
 import { run } from "../run.ts";
@@ -87,6 +87,33 @@ describe.each(names)("symmetry is refused if only %s is read", (name) => {
     const subject = automata(
       { ada: table("bob"), bob: table("ada"), cyn: { "new go": ["CLOSED"] } },
       { clients: { operator: toEither("lead") }, refines: { claim: { model: order, as } }, symmetry },
+    );
+    expect((await run(subject)).verdict).toBe("violated");
+    expect(await refusalOf(subject)).toContain("refinement claim");
+  });
+
+  test("by a refinement that reads a node only in the twin of a history", async () => {
+    const table: Automaton["config"] = {
+      "new lead": ["LEADER", { type: "setTimer", timer: "win" }],
+      "LEADER win": ["WINNER"],
+    };
+    const observe = (winner: string, event: NodeEvent<Automaton>): string =>
+      event.type === "input" && event.input.type === "timeout" ? event.node : winner;
+    const counter = model({ n: value(0) }, { actions: (action) => ({ up: action(({ n }) => ({ n: n + 1 })) }) });
+    // This node must not win once cyn has stopped.
+    const as = (state: State) => {
+      const winner: unknown = Reflect.get(state.history, "winner");
+      return { n: winner === "" ? 0 : winner === name && !state.node("cyn").up ? 2 : 1 };
+    };
+    const subject = automata(
+      { ada: table, bob: table, cyn: {} },
+      {
+        clients: { operator: toEither("lead") },
+        faults: { crashStop: 1, mayCrash: ["cyn"] },
+        observers: { winner: { initial: "", observe } } as never,
+        refines: { claim: { model: counter, as } },
+        symmetry,
+      },
     );
     expect((await run(subject)).verdict).toBe("violated");
     expect(await refusalOf(subject)).toContain("refinement claim");
