@@ -221,6 +221,17 @@ describe("the property has a note if the second search has no verdict", () => {
     expect(await run(subject)).toMatchObject(noted);
   });
 
+  test("since the constraint excludes a deadlock that only the second search has", async () => {
+    const options: Options = { network: { duplication: "unlimited" }, deadlock: "forbidden" };
+    const subject = lone((n) => 1 - n, { ...options, constraint: (s) => s.messages.length > 0 });
+    expect(await run(subject)).toMatchObject({ ...noted, isConstrained: false });
+  });
+
+  test("since the constraint excludes a wrong end that only the second search has", async () => {
+    const constraint = (s: ClusterState<Counter>): boolean => done(s) || s.messages.length > 0;
+    expect(await run(early({ quiescent: { done }, constraint }))).toMatchObject({ ...noted, isConstrained: false });
+  });
+
   test("in any of several searches", async () => {
     const options: Options = { quiescent: { sent: (s) => s.messages.length === 1 } };
     const first = await run(counting({ ...options, network: { duplication: "unlimited", consumes: false } }));

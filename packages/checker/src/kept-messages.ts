@@ -10,7 +10,7 @@ import type { Limits } from "./engine/limits.ts";
 import { REMAINDER } from "./engine/reads.ts";
 import type { System } from "./engine/system.ts";
 import type { Model } from "./model/model.ts";
-import { keyOf } from "./properties.ts";
+import { isAboutRuns, keyOf } from "./properties.ts";
 import { isComplete } from "./run-result.ts";
 import type { PropertyResult, RunResult } from "./run-result.ts";
 import { SubjectError } from "./subject-error.ts";
@@ -64,7 +64,7 @@ export async function judgeAgain(
     throw error;
   });
   if (consumed === null) return marked(result, []);
-  const judged = { ...marked(result, consumed.properties), seconds: result.seconds + consumed.seconds };
+  const judged = { ...marked(result, verdictsOf(consumed, result)), seconds: result.seconds + consumed.seconds };
   const { limit } = consumed;
   if (limit === "time-limit" || limit === "interrupted") return { ...judged, verdict: "incomplete", limit };
   const broken = consumed.properties.find(({ verdict }) => verdict === "violated");
@@ -85,6 +85,14 @@ export function readsMessages({ quiescent, runs }: System): boolean {
       : [property.goal, property.when ?? []].flat(),
   );
   return [...quiescent, ...ofRuns].some(({ parts }) => (parts & REMAINDER) !== 0);
+}
+
+/**
+ * The results of the second search that count. Only those of properties of runs say whether a constraint has limited them. For the others
+ * the report does, but it shows the first search.
+ */
+function verdictsOf({ properties, isConstrained }: RunResult, first: RunResult): readonly PropertyResult[] {
+  return isConstrained && !first.isConstrained ? properties.filter(({ kind }) => isAboutRuns(kind)) : properties;
 }
 
 /** Marks the properties in doubt that don't hold in the second search, or there alone only within the bounds. */

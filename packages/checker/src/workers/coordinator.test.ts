@@ -46,7 +46,7 @@ async function exchange(
       distinct,
       tables,
       isMemoryFull: isMemoryFull && part === 1,
-      extent: { depth: 3 + part, isOutOfBudget: part === 0 },
+      extent: { depth: 3 + part, isOutOfBudget: part === 0, isConstrained: part === 1 },
     }),
   );
   const [first, second] = await Promise.all(compared);
@@ -64,7 +64,7 @@ test("the searches end when a whole level has nothing new, even if it was compar
   expect(await exchange(coordinator, 12, [true, true])).toMatchObject({ type: "go", isNextLevel: true });
   expect(await exchange(coordinator, 12, [true, true])).toEqual({
     type: "end",
-    extent: { depth: 4, isOutOfBudget: true },
+    extent: { depth: 4, isOutOfBudget: true, isConstrained: true },
   });
 });
 

@@ -130,6 +130,7 @@ export class Coordinator {
       const extent = {
         depth: compared.reduce((most, report) => Math.max(most, report.extent.depth), 0),
         isOutOfBudget: compared.some((report) => report.extent.isOutOfBudget),
+        isConstrained: compared.some((report) => report.extent.isConstrained),
       };
       if (distinct === this.#distinct) return { type: "end", extent, ...(comparesOrders ? { comparesOrders } : {}) };
       this.#distinct = distinct;

@@ -67,3 +67,9 @@ test("a budget that ends runs in another part does not put a property in doubt",
   const { properties } = await agreedOn(forked(table, { timeouts: 1, quiescent: { ends: () => true } }));
   expect(properties).toEqual([{ name: "ends", kind: "quiescent", verdict: "holds", trace: null, isBounded: true }]);
 });
+
+test("a constraint that ends runs in another part does not put a property in doubt", async () => {
+  const constraint: AutomataOptions["constraint"] = (s) => s.node(nodeId("ada")).state?.volatile !== "3";
+  const { properties } = await agreedOn(forked(long, { constraint, quiescent: { ends: () => true } }));
+  expect(properties).toEqual([{ name: "ends", kind: "quiescent", verdict: "holds", trace: null }]);
+});

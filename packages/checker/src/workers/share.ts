@@ -16,6 +16,8 @@ export interface Extent {
   readonly depth: number;
   /** Whether a run stops only because timers have used up their budgets. */
   readonly isOutOfBudget: boolean;
+  /** Whether the constraint has excluded a state. */
+  readonly isConstrained: boolean;
 }
 
 /** What a waiting search reports. All wait with the same type of report. */
@@ -151,7 +153,8 @@ export class SharedSearch {
     const explorer = this.#explorer;
     const { ownSize: distinct, ownTables: tables } = states;
     const dependsOnOrder = this.#fieldOrders?.hasDependent === true;
-    const extent = { depth: explorer.depth, isOutOfBudget: explorer.outOfBudget > 0 };
+    const { depth, outOfBudget, isConstrained } = explorer;
+    const extent = { depth, isOutOfBudget: outOfBudget > 0, isConstrained };
     const order = await this.#share.meet({ type: "compared", distinct, tables, isMemoryFull, dependsOnOrder, extent });
     explorer.takeBack(states);
     if (order.type === "go") {
@@ -167,6 +170,7 @@ export class SharedSearch {
     if (order.type === "end") {
       explorer.depth = order.extent.depth;
       if (order.extent.isOutOfBudget) explorer.outOfBudget ||= 1;
+      explorer.isConstrained = order.extent.isConstrained;
     }
     explorer.finish();
   }
