@@ -4,15 +4,14 @@ import { judge } from "./expectation.ts";
 import { model, value } from "./model/model.ts";
 import type { ModelOptions } from "./model/model.ts";
 import { run } from "./run.ts";
+import type { RunResult } from "./run.ts";
 import { spec } from "./spec.ts";
 import { findAllViolations } from "./all-violations.ts";
 
 const variables = { x: value<number>(0) };
 
-/** Counts to 9; returns the verdict of each property, and the length of its trace if it is violated. */
-async function verdicts(
-  options: Partial<ModelOptions<typeof variables>>,
-): Promise<{ readonly [name: string]: unknown }> {
+/** Counts to 9. */
+function resultOf(options: Partial<ModelOptions<typeof variables>>): Promise<RunResult> {
   const counting = spec({
     about: "A counter.",
     build: () =>
@@ -22,7 +21,14 @@ async function verdicts(
         ...options,
       }),
   });
-  const { properties } = await findAllViolations(counting, (given) => run(given.build({})));
+  return findAllViolations(counting, (given) => run(given.build({})));
+}
+
+/** The verdict of each property, or the length of its trace if it is violated. */
+async function verdicts(
+  options: Partial<ModelOptions<typeof variables>>,
+): Promise<{ readonly [name: string]: unknown }> {
+  const { properties } = await resultOf(options);
   return Object.fromEntries(
     properties.map(({ name, verdict, trace }) => [name, verdict === "violated" ? trace?.length : verdict]),
   );
@@ -62,4 +68,23 @@ test("a limit after the expected violation is not a success", async () => {
     run(given.build({}), { statesMax: 100 }),
   );
   expect(judge(result, { verdict: "violated", property: "known" }).exitCode).toBe(EXIT.incomplete);
+});
+
+test("a file that an earlier search could not remove is reported", async () => {
+  const always = { low: ({ x }: { readonly x: number }) => x < 0, any: () => true };
+  const build = () => model(variables, { actions: () => ({}), always, deadlock: "allowed" });
+  let searches = 0;
+  const { fileFaults } = await findAllViolations(spec({ about: "A constant.", build }), async (given) => ({
+    ...(await run(given.build({}))),
+    fileFaults: [`of search ${++searches}`],
+  }));
+  expect(fileFaults).toEqual(["of search 1", "of search 2"]);
+});
+
+test("the warning about a violated property is kept", async () => {
+  const options: Partial<ModelOptions<typeof variables>> = {
+    step: { low: ({ x }) => x < 2 },
+    always: { bounded: ({ x }) => x < 10 },
+  };
+  expect((await resultOf(options)).oddOptions).toEqual([expect.stringContaining("step.low takes one argument")]);
 });

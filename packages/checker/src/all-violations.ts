@@ -19,6 +19,9 @@ export async function findAllViolations(
   expected?: string,
 ): Promise<RunResult> {
   const violated: PropertyResult[] = [];
+  // The warnings about violated properties, which later searches no longer have. One may explain the violation.
+  const warnings: string[] = [];
+  const faults: string[] = [];
   let seconds = 0;
   for (;;) {
     const result = await explore(violated.length === 0 ? spec : without(spec, violated));
@@ -31,6 +34,8 @@ export async function findAllViolations(
       !result.properties.some(({ verdict }) => verdict === "unknown");
     if (!isLast) {
       for (const property of found) violated.push(property);
+      for (const warning of result.oddOptions ?? []) if (isAboutAny(warning, found)) warnings.push(warning);
+      for (const fault of result.fileFaults ?? []) faults.push(fault);
       continue;
     }
     const others = result.properties.filter((property) => !violated.some((other) => keyOf(property) === keyOf(other)));
@@ -42,6 +47,8 @@ export async function findAllViolations(
       ...result,
       seconds,
       failure,
+      ...(warnings.length === 0 ? {} : { oddOptions: [...warnings, ...(result.oddOptions ?? [])] }),
+      ...(faults.length === 0 ? {} : { fileFaults: [...faults, ...(result.fileFaults ?? [])] }),
       ...(isDoubt ? { needsMessagesAgain: true } : {}),
       verdict: isViolated ? "violated" : result.verdict,
       properties: [
@@ -50,6 +57,10 @@ export async function findAllViolations(
       ],
     };
   }
+}
+
+function isAboutAny(warning: string, properties: readonly PropertyResult[]): boolean {
+  return properties.some((property) => warning.startsWith(`${optionOf(property)}.${property.name} `));
 }
 
 /** `quiescent` properties tell a proper end from a deadlock. A search without one of them has not ruled out deadlocks. */
