@@ -80,3 +80,34 @@ test("a property may catch what a projection throws, as with any other function"
     expect(await brokenAfter(holdsFor(projection(read))), `${count} ${id}`).toBe(await brokenAfter(holdsFor(read)));
   }
 });
+
+test("a projection that a property makes is not called after the property has changed its variables", async () => {
+  const holdsFor =
+    (mark: typeof projection<Node, boolean>) =>
+    ({ nodes }: View): boolean => {
+      let limit = 3;
+      const isReached = nodes.map(mark(({ disk }) => disk.count >= limit)).includes(true);
+      limit = 99;
+      return !isReached;
+    };
+  const expected = await brokenAfter(holdsFor((read) => read));
+  expect(expected).toBeGreaterThan(1);
+  expect(await brokenAfter(holdsFor(projection))).toBe(expected);
+});
+
+test("projections keep their own results if the order of a record's fields chooses among them", async () => {
+  const holdsFor = (mark: typeof projection<Node, boolean>): ((state: View) => boolean) => {
+    const isFine: { readonly [field: string]: (node: Node) => boolean } = {
+      count: mark(({ disk }) => disk.count === 0),
+      key: mark(({ disk }) => disk.count < 3),
+    };
+    return (state) =>
+      Object.keys(state.node(nodeId("left")).disk).some((field) => {
+        const read = isFine[field] as (node: Node) => boolean;
+        return state.nodes.map(read).every(Boolean);
+      });
+  };
+  const expected = await brokenAfter(holdsFor((read) => read));
+  expect(expected).toBeGreaterThan(1);
+  expect(await brokenAfter(holdsFor(projection))).toBe(expected);
+});

@@ -38,6 +38,15 @@ export function givenParts(system: ClusterSystem, recorder: Recorder, hasher: Ha
   };
 }
 
+/** The reads of one projection by one function, for each node. */
+interface ProjectionReads {
+  readonly reads: readonly ProjectionRead[];
+  /** The first evaluation that has used it. */
+  readonly evaluation: number;
+  /** Whether another one has used it too. If not, the function may make it in each call. */
+  isLasting: boolean;
+}
+
 /** The state at the cursor, for one function. */
 export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenParts, context: ViewContext): View {
   const { cursor, recorder } = context;
@@ -45,20 +54,24 @@ export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenP
   const nodeAt = (node: number): NodeView<Signature> =>
     (given.nodes[node] as GivenValues<NodeView<Signature>>).value(recorder.take(nodeReads[node] as SlotRead));
   // The same reads each time: then all evaluations use the same few objects, which are in the processor's cache.
-  const projections = new WeakMap<Projection, readonly ProjectionRead[]>();
-  const projectionsBy = (read: Projection): readonly ProjectionRead[] => {
+  const projections = new WeakMap<Projection, ProjectionReads>();
+  const projectionsBy = (read: Projection): ProjectionReads => {
     const { projected } = given;
-    const results = nodeReads.map((_, node) => {
+    const reads = nodeReads.map((_, node) => {
       const project = (local: number): number => projected.resultOf(read, node, local);
-      return new ProjectionRead(cursor, node, project, projected.resultsOf(read, node));
+      return new ProjectionRead(cursor, node, project, projected.resultsOf(read, node), () => made.isLasting);
     });
-    projections.set(read, results);
-    return results;
+    const made: ProjectionReads = { reads, evaluation: recorder.evaluation, isLasting: false };
+    projections.set(read, made);
+    return made;
   };
-  const projected = (read: Projection): readonly unknown[] =>
-    (projections.get(read) ?? projectionsBy(read)).map((result, node) =>
+  const projected = (read: Projection): readonly unknown[] => {
+    const found = projections.get(read) ?? projectionsBy(read);
+    found.isLasting ||= found.evaluation !== recorder.evaluation;
+    return found.reads.map((result, node) =>
       recorder.places.at(node, given.projected.results.value(recorder.take(result))),
     );
+  };
   const nodes = perEvaluation(recorder, () =>
     lateList({
       name: "nodes",

@@ -6,6 +6,7 @@ import type { Model, ModelState } from "../model/model.ts";
 import { naiveExplore } from "../naive/explore.ts";
 import { naiveModel } from "../naive/model.ts";
 import { run } from "../run.ts";
+import { ON_ORDER } from "../values/purity.ts";
 
 type View = ModelState<{ x: ReturnType<typeof value<number>>; s: ReturnType<typeof setOf<number>> }>;
 
@@ -70,4 +71,56 @@ test.each(Object.entries(broken))("%s does not hide that a property breaks", asy
   expect(naive.violated).toBe("holds");
   expect(found.verdict).toBe("violated");
   expect(found.properties[0]?.trace).toHaveLength(naive.violatedAt ?? 0);
+});
+
+test("a predicate may capture each field of a record in turn", async () => {
+  const voting = model(
+    { hasVoted: value({ ann: false, bob: false }), votes: setOf<string>() },
+    {
+      actions: (action) => ({
+        vote: action({ voter: ["ann", "bob"] }, ({ hasVoted }, { voter }) => ({
+          hasVoted: { ...hasVoted, [voter]: true },
+          votes: { add: [voter] },
+        })),
+      }),
+      always: {
+        agree: ({ hasVoted, votes }) =>
+          Object.entries(hasVoted).every(([voter, has]) => votes.some((vote) => vote === voter) === has),
+      },
+    },
+  );
+  const found = await run(voting);
+  expect(found.failure?.error.message).toBeUndefined();
+  expect(found.verdict).toBe("holds");
+});
+
+test("a predicate that captures the first field of a record does not hide that the order of fields matters", async () => {
+  const queue = model(
+    { waiting: value<{ readonly [name: string]: boolean }>({}), banned: setOf(["bob"]) },
+    {
+      actions: (action) => ({
+        join: action({ name: ["ann", "bob"] }, ({ waiting }, { name }) => ({ waiting: { ...waiting, [name]: true } })),
+      }),
+      always: {
+        firstOfTwoIsAllowed: ({ waiting, banned }) => {
+          const [first, second] = Object.keys(waiting);
+          return second === undefined || !banned.some((name) => name === first);
+        },
+      },
+    },
+  );
+  expect((await run(queue)).failure?.error.message).toContain(ON_ORDER);
+});
+
+test("a predicate that compares records by identity still only gives a warning", async () => {
+  const found = await run(
+    model(
+      { last: value({ term: 1, index: 1 }), log: setOf([{ term: 1, index: 1 }]) },
+      {
+        actions: (action) => ({ wait: action(() => ({})) }),
+        always: { isLogged: ({ last, log }) => log.some((entry) => entry === last) },
+      },
+    ),
+  );
+  expect(found.verdict).toBe("holds");
 });

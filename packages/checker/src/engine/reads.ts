@@ -102,20 +102,31 @@ export class ProjectionRead implements Read {
   readonly #cursor: Cursor;
   readonly #slot: number;
   readonly #project: (id: number) => number;
+  readonly #isLasting: () => boolean;
   #known: IdMap;
 
-  /** @param known the numbers that are known already; may be shared */
-  constructor(cursor: Cursor, slot: number, project: (id: number) => number, known: IdMap = new IdMap()) {
+  /**
+   * @param known the numbers that are known already; may be shared
+   * @param isLasting whether `project` may be called outside an evaluation. The variables that it has captured in one may have changed since
+   */
+  constructor(
+    cursor: Cursor,
+    slot: number,
+    project: (id: number) => number,
+    known: IdMap = new IdMap(),
+    isLasting: () => boolean = () => true,
+  ) {
     this.part = partOf(slot);
     this.#cursor = cursor;
     this.#slot = slot;
     this.#project = project;
+    this.#isLasting = isLasting;
     this.#known = known;
   }
 
   key(): number {
     const known = this.#known.get(this.#cursor.words[this.#cursor.at + this.#slot] as number);
-    if (known !== ABSENT) return known;
+    if (known !== ABSENT || !this.#isLasting()) return known;
     try {
       return this.ask();
     } catch (error) {

@@ -78,9 +78,14 @@ export class Recorder {
     return key;
   }
 
+  /** Whether the evaluation has received a record or a list that it may change. */
+  get hasLent(): boolean {
+    return this.#lent.size > 0;
+  }
+
   /** Whether the last evaluation may have read missing fields, and the report needs them. */
   get isWorthWatching(): boolean {
-    return this.missingFields !== null && this.#lent.size > 0;
+    return this.missingFields !== null && this.hasLent;
   }
 
   /** Whether `give` returns the same object in every evaluation. */

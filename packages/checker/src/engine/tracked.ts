@@ -10,6 +10,7 @@ import type { CallPath } from "./call-sample.ts";
 import type { EqualPlaces } from "./equal-places.ts";
 import { ABSENT } from "./pair-map.ts";
 import { OrderError, ReadTree } from "./read-tree.ts";
+import { SelectionRead } from "./reads.ts";
 import type { Read } from "./reads.ts";
 import type { Given, Guide, Log, Recorder } from "./recorder.ts";
 import { SharingCheck } from "./sharing-check.ts";
@@ -183,17 +184,14 @@ export class Tracked<R, Kept = R> {
 
   /** Calls the function again. @throws ImpureError if it behaves differently */
   #compare(first: Call<R>): void {
-    const second = callAgain(
-      () => this.#run(new LogGuide(first.log), "reverse"),
-      (call) => areSameCalls(first, call),
-    );
-    if (areSameCalls(first, second)) return;
+    const guide = new LogGuide(first.log, this.#recorder);
+    const again = (): Call<R> => this.#run(guide.fromStart(), "reverse");
+    const second = callAgain(again, (call) => areSameCalls(first, call));
     const isSame = isEqual(first.result, second.result);
-    // The copy is the reason only if it makes the same difference again.
+    // The copy is the reason for a difference only if it makes the same difference again.
     if (
-      hasDrawn() ||
-      !areSameCalls(this.#run(null, "reverse"), second) ||
-      !areSameCalls(this.#run(null, "kept"), first)
+      !(isSame && areSameReads(first.log, second.log)) &&
+      (hasDrawn() || !areSameCalls(again(), second) || !areSameCalls(this.#run(null, "kept"), first))
     ) {
       throw this.#impure(
         isSame
@@ -202,12 +200,31 @@ export class Tracked<R, Kept = R> {
       );
     }
     // The function may read less if it sees that two objects are the same.
-    if (isSame) return;
-    const isOnOrder = isEqual(this.#run(null, "same").result, first.result);
-    const difference = this.#difference(first.result, second.result);
-    const error = this.#impure(`${isOnOrder ? ON_ORDER : ON_IDENTITY}: ${difference}`);
-    if (!isOnOrder || this.#options.orders === undefined) throw error;
+    if (isSame && !guide.mayHaveMisled) return;
+    const error = isSame
+      ? this.#hiddenOrder(first)
+      : this.#onCopy(first, guide.mayHaveMisled ? this.#run(null, "reverse") : second);
+    if (error === null) return;
+    if (!error.what.startsWith(ON_ORDER) || this.#options.orders === undefined) throw error;
     this.#options.orders.noteDependence(error);
+  }
+
+  /** The error for a call with reversed copies, or null if it has the same result. */
+  #onCopy(first: Call<R>, reversed: Call<R>): ImpureError | null {
+    if (isEqual(first.result, reversed.result)) return null;
+    const isOnOrder = isEqual(this.#run(null, "same").result, first.result);
+    return this.#impure(`${isOnOrder ? ON_ORDER : ON_IDENTITY}: ${this.#difference(first.result, reversed.result)}`);
+  }
+
+  /** The error for a dependence on the order of fields that the cached answers of predicates have hidden, or null. */
+  #hiddenOrder(first: Call<R>): ImpureError | null {
+    try {
+      const error = this.#onCopy(first, this.#run(null, "reverse"));
+      return error?.what.startsWith(ON_ORDER) === true ? error : null;
+    } catch {
+      // A predicate that compares by identity may find nothing among copies. That is only worth a warning, see `#watch`.
+      return null;
+    }
   }
 
   /**
@@ -270,17 +287,35 @@ export class Tracked<R, Kept = R> {
   }
 }
 
-/** Expects the reads of an earlier run, in order. */
+/**
+ * Expects the reads of an earlier run, in order, so that predicates and projections answer as they did there. Once a run has got a copy,
+ * it may loop over the fields in another order, and ask other questions.
+ */
 class LogGuide implements Guide {
+  /** Whether a predicate got the earlier answers after that. */
+  mayHaveMisled = false;
   readonly #log: Log;
+  readonly #recorder: Recorder;
   #next = 0;
 
-  constructor(log: Log) {
+  constructor(log: Log, recorder: Recorder) {
     this.#log = log;
+    this.#recorder = recorder;
+  }
+
+  /** Call it before each run. */
+  fromStart(): this {
+    this.#next = 0;
+    return this;
   }
 
   expected(): Read | null {
-    return this.#log[this.#next]?.read ?? null;
+    const read = this.#log[this.#next]?.read ?? null;
+    if (!this.#recorder.hasLent) return read;
+    // A projection would keep another one's results for the whole search.
+    if (!(read instanceof SelectionRead)) return null;
+    this.mayHaveMisled = true;
+    return read;
   }
 
   follow(): void {
