@@ -111,3 +111,29 @@ test("projections keep their own results if the order of a record's fields choos
   expect(expected).toBeGreaterThan(1);
   expect(await brokenAfter(holdsFor(projection))).toBe(expected);
 });
+
+test("a projection that a property makes may be used before and after a change of its variables", async () => {
+  const holdsFor =
+    (mark: typeof projection<Node, boolean>) =>
+    ({ nodes }: View): boolean => {
+      let limit = 99;
+      const hasReached = mark(({ disk }) => disk.count >= limit);
+      const isFar = nodes.map(hasReached).includes(true);
+      limit = 3;
+      return !isFar && !nodes.map(hasReached).includes(true);
+    };
+  const expected = await brokenAfter(holdsFor((read) => read));
+  expect(expected).toBeGreaterThan(1);
+  expect(await brokenAfter(holdsFor(projection))).toBe(expected);
+});
+
+test("a projection with a side effect is refused in the first state", async () => {
+  const holds = ({ nodes }: View): boolean => {
+    const seen = new Set<number>();
+    nodes.map(projection(({ disk }: Node) => seen.add(disk.count).size > 0));
+    return seen.size > 0;
+  };
+  const { failure } = await run(countingCluster({ always: { holds } }));
+  expect(failure?.error.message).toContain("two calls with equal input differ");
+  expect(failure?.trace).toHaveLength(1);
+});

@@ -55,23 +55,27 @@ export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenP
     (given.nodes[node] as GivenValues<NodeView<Signature>>).value(recorder.take(nodeReads[node] as SlotRead));
   // The same reads each time: then all evaluations use the same few objects, which are in the processor's cache.
   const projections = new WeakMap<Projection, ProjectionReads>();
-  const projectionsBy = (read: Projection): ProjectionReads => {
-    const { projected } = given;
-    const reads = nodeReads.map((_, node) => {
-      const project = (local: number): number => projected.resultOf(read, node, local);
-      return new ProjectionRead(cursor, node, project, projected.resultsOf(read, node), () => made.isLasting);
+  const newReads = (read: Projection, isLasting: () => boolean): readonly ProjectionRead[] =>
+    nodeReads.map((_, node) => {
+      const project = (local: number): number => given.projected.resultOf(read, node, local);
+      return new ProjectionRead(cursor, node, project, given.projected.resultsOf(read, node), isLasting);
     });
-    const made: ProjectionReads = { reads, evaluation: recorder.evaluation, isLasting: false };
-    projections.set(read, made);
-    return made;
+  const readsOf = (read: Projection): readonly ProjectionRead[] => {
+    const known = projections.get(read);
+    if (known === undefined) {
+      const reads = newReads(read, () => made.isLasting);
+      const made: ProjectionReads = { reads, evaluation: recorder.evaluation, isLasting: false };
+      projections.set(read, made);
+      return reads;
+    }
+    known.isLasting ||= known.evaluation !== recorder.evaluation;
+    if (known.isLasting) return known.reads;
+    // The function may have changed the projection's variables since the last use, so this one gets its own results.
+    const anew: Projection = (node) => read(node);
+    return newReads(anew, () => known.isLasting);
   };
-  const projected = (read: Projection): readonly unknown[] => {
-    const found = projections.get(read) ?? projectionsBy(read);
-    found.isLasting ||= found.evaluation !== recorder.evaluation;
-    return found.reads.map((result, node) =>
-      recorder.places.at(node, given.projected.results.value(recorder.take(result))),
-    );
-  };
+  const projected = (read: Projection): readonly unknown[] =>
+    readsOf(read).map((result, node) => recorder.places.at(node, given.projected.results.value(recorder.take(result))));
   const nodes = perEvaluation(recorder, () =>
     lateList({
       name: "nodes",

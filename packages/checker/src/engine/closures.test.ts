@@ -94,6 +94,30 @@ test("a predicate may capture each field of a record in turn", async () => {
   expect(found.verdict).toBe("holds");
 });
 
+test("a property may rely on what such a predicate finds", async () => {
+  const voting = model(
+    { hasVoted: value({ ann: false, bob: false }), votes: setOf<{ voter: string; term: number }>() },
+    {
+      actions: (action) => ({
+        vote: action({ voter: ["ann", "bob"] }, ({ hasVoted }, { voter }) => ({
+          hasVoted: { ...hasVoted, [voter]: true },
+          votes: { add: [{ voter, term: 1 }] },
+        })),
+      }),
+      always: {
+        agree: ({ hasVoted, votes }) =>
+          Object.entries(hasVoted).every(([voter, has]) => {
+            const found = votes.find((vote) => vote.voter === voter);
+            return has ? (found as { term: number }).term === 1 : found === undefined;
+          }),
+      },
+    },
+  );
+  const found = await run(voting);
+  expect(found.failure?.error.message).toBeUndefined();
+  expect(found.verdict).toBe("holds");
+});
+
 test("a predicate that captures the first field of a record does not hide that the order of fields matters", async () => {
   const queue = model(
     { waiting: value<{ readonly [name: string]: boolean }>({}), banned: setOf(["bob"]) },

@@ -185,8 +185,12 @@ export class Tracked<R, Kept = R> {
   /** Calls the function again. @throws ImpureError if it behaves differently */
   #compare(first: Call<R>): void {
     const guide = new LogGuide(first.log, this.#recorder);
-    const again = (): Call<R> => this.#run(guide.fromStart(), "reverse");
-    const second = callAgain(again, (call) => areSameCalls(first, call));
+    const second = callAgain(
+      () => this.#runGuided(guide),
+      (call) => areSameCalls(first, call),
+    );
+    // Without the guide, predicates and projections are called again, so their side effects make a difference.
+    const again = (): Call<R> => (guide.mayHaveMisled ? this.#runGuided(guide) : this.#run(null, "reverse"));
     const isSame = isEqual(first.result, second.result);
     // The copy is the reason for a difference only if it makes the same difference again.
     if (
@@ -199,7 +203,7 @@ export class Tracked<R, Kept = R> {
           : `${differenceText()}: ${this.#difference(first.result, second.result)}`,
       );
     }
-    // The function may read less if it sees that two objects are the same.
+    // The function may read less if it sees that two objects are the same. But answers from the guide may hide another result.
     if (isSame && !guide.mayHaveMisled) return;
     const error = isSame
       ? this.#hiddenOrder(first)
@@ -207,6 +211,16 @@ export class Tracked<R, Kept = R> {
     if (error === null) return;
     if (!error.what.startsWith(ON_ORDER) || this.#options.orders === undefined) throw error;
     this.#options.orders.noteDependence(error);
+  }
+
+  /** Calls the function with reversed copies. If wrong answers from the guide may have made it throw, it gets the real ones. */
+  #runGuided(guide: LogGuide): Call<R> {
+    try {
+      return this.#run(guide.fromStart(), "reverse");
+    } catch (error) {
+      if (!guide.mayHaveMisled || error instanceof Restart) throw error;
+      return this.#run(null, "reverse");
+    }
   }
 
   /** The error for a call with reversed copies, or null if it has the same result. */
