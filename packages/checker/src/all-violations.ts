@@ -48,7 +48,7 @@ export async function findAllViolations(
       seconds,
       failure,
       ...(warnings.length === 0 ? {} : { oddOptions: [...warnings, ...(result.oddOptions ?? [])] }),
-      ...(faults.length === 0 ? {} : { fileFaults: [...faults, ...(result.fileFaults ?? [])] }),
+      ...(faults.length === 0 ? {} : { fileFaults: [...new Set([...faults, ...(result.fileFaults ?? [])])] }),
       ...(isDoubt ? { needsMessagesAgain: true } : {}),
       verdict: isViolated ? "violated" : result.verdict,
       properties: [

@@ -87,10 +87,7 @@ export function readsMessages({ quiescent, runs }: System): boolean {
   return [...quiescent, ...ofRuns].some(({ parts }) => (parts & REMAINDER) !== 0);
 }
 
-/**
- * The results of the second search that count. Only those of properties of runs say whether a constraint has limited them. For the others
- * the report does, but it shows the first search.
- */
+/** The results of the second search that count. If a constraint cuts only that search, only properties of runs do: they have `isBounded`. */
 function verdictsOf({ properties, isConstrained }: RunResult, first: RunResult): readonly PropertyResult[] {
   return isConstrained && !first.isConstrained ? properties.filter(({ kind }) => isAboutRuns(kind)) : properties;
 }

@@ -88,7 +88,7 @@ export class RefinedParts {
    */
   hasToTest(node: number, outcome: number, before: number, after: number, conditions: number): boolean {
     const parts = this.#parts;
-    // The writer does not ask after each transition.
+    // The writer does not always call `keepIfPossible`, so the previous transition is noted here.
     if (this.#hasPassed) this.keepIfPossible();
     this.#before = ABSENT;
     if ((parts & this.#messages) !== 0) return true;
