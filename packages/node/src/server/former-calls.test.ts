@@ -31,8 +31,9 @@ test("a snapshot without await has the store at the time of the call", async () 
   const keys = Array.from({ length: 3_000 }, (_, at) => `${at % 3}/${at}`);
   await Promise.all(keys.map((key) => member.propose(put(key, key))));
   const { revision } = await member.propose(del("0", "2"));
-  // Spread, since its fields were those of a plain record.
-  const { size, chunks } = { ...member.snapshot() };
+  const backup = member.snapshot();
+  expect(Object.keys(backup)).toEqual(["size", "chunks"]);
+  const { size, chunks } = backup;
   await member.propose(put("later", ""));
   // This one stores pages that the first one has not read yet.
   expect((await member.snapshot()).revision).toBe(revision + 1);
