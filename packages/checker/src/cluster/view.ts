@@ -71,8 +71,8 @@ export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenP
     known.isLasting ||= known.evaluation !== recorder.evaluation;
     if (known.isLasting) return known.reads;
     // The function may have changed the projection's variables since the last use, so this one gets its own results.
-    const anew: Projection = (node) => read(node);
-    return newReads(anew, () => known.isLasting);
+    const separate: Projection = (node) => read(node);
+    return newReads(separate, () => known.isLasting);
   };
   const projected = (read: Projection): readonly unknown[] =>
     readsOf(read).map((result, node) => recorder.places.at(node, given.projected.results.value(recorder.take(result))));

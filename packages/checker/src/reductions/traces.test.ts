@@ -55,22 +55,22 @@ test("a crash that breaks a refinement is the last step, though the node restart
 
 test("a timeout that only an equivalent local state has is left out", () => {
   const timers = ["a", "b", "c", "d"];
-  const only = (...kept: string[]) => [...timers.map(clear), ...kept.map(set)];
+  const keeping = (...kept: string[]) => [...timers.map(clear), ...kept.map(set)];
   const ada: Automaton["config"] = {
     "new start": ["new", ...timers.map(set)],
     // The local state `waiting` is found first and stands for `ready`, but no violation follows the timer `a`.
-    "new a": ["waiting", ...only("idle")],
-    "new d": ["ready", ...only()],
+    "new a": ["waiting", ...keeping("idle")],
+    "new d": ["ready", ...keeping()],
     "waiting idle": ["ready"],
     "waiting one": ["half", clear("idle")],
     "ready one": ["half"],
     "half two": ["whole", set("win")],
     "whole win": ["won", send("ada", "news")],
     // Two longer ways need fewer requests. Their states cover those of the shortest way, so the way with `idle` is first.
-    "new c": ["c1", ...only("c")],
+    "new c": ["c1", ...keeping("c")],
     "c1 c": ["c2", set("c")],
     "c2 c": ["half"],
-    "new b": ["b1", ...only("b")],
+    "new b": ["b1", ...keeping("b")],
     "b1 b": ["b2", set("b")],
     "b2 b": ["b3", set("b")],
     "b3 b": ["b4", set("b")],
