@@ -273,3 +273,23 @@ test("a search with a checkpoint always checks purity", async () => {
   expect((await run(subject, { checksPurity: false })).verdict).toBe("holds");
   expect((await run(subject, { checksPurity: false, checkpoint })).verdict).toBe("failed");
 });
+
+test("a violation stays the result if the time is over before the properties of runs are judged", async () => {
+  const subject = model(
+    { x: value<number>(0) },
+    {
+      actions: (action) => ({ count: action(({ x }) => ({ x: x + 1 })) }),
+      fairness: "weak",
+      always: { low: ({ x }) => x < 2 },
+      eventually: { high: ({ x }) => x > 5 },
+    },
+  );
+  const runInThisContext = Reflect.get(Script.prototype, "runInThisContext");
+  // Only that judgement can be stopped by Ctrl-C. Here its time is over at once.
+  const timed = vi.spyOn(Script.prototype, "runInThisContext").mockImplementation(function (this: Script, options) {
+    if (options?.breakOnSigint !== true) return Reflect.apply(runInThisContext, this, [options]);
+    throw Object.assign(new Error("timed out"), { code: "ERR_SCRIPT_EXECUTION_TIMEOUT" });
+  });
+  onTestFinished(() => timed.mockRestore());
+  expect(await run(subject, { millisecondsMax: 600_000 })).toMatchObject({ verdict: "violated", limit: null });
+});

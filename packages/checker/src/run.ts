@@ -16,7 +16,7 @@ import type { DiskPlace } from "./disk/disk-search.ts";
 import { keepEngineWarm } from "./keep-engine-warm.ts";
 import { judgeAgain } from "./kept-messages.ts";
 import { RecordedSystem } from "./liveness/recorded-system.ts";
-import { resultsOfRuns } from "./liveness/results.ts";
+import { resultsOfRuns, unknownRuns } from "./liveness/results.ts";
 import type { Model } from "./model/model.ts";
 import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
 import type { CheckpointPlace } from "./checkpoint/checkpoints.ts";
@@ -303,6 +303,8 @@ function judgedRuns(
   explorer: Explorer,
   end: number,
 ): readonly PropertyResult[] {
+  // Otherwise a time limit that is over by now could replace the violation or the failure that has ended the search.
+  if (explorer.ending !== null) return unknownRuns(system);
   let results: readonly PropertyResult[] = [];
   const stop = runUntilStopped(end - performance.now(), () => {
     results = resultsOfRuns(system, graph, explorer);
