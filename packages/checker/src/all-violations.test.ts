@@ -88,3 +88,18 @@ test("the warning about a violated property is kept", async () => {
   };
   expect((await resultOf(options)).oddOptions).toEqual([expect.stringContaining("step.low takes one argument")]);
 });
+
+test("a property that one search has reached stays reached if a limit ends the next one earlier", async () => {
+  const build = () =>
+    model(variables, {
+      actions: (action) => ({ count: action(({ x }) => ({ x: x + 1 })) }),
+      always: { low: ({ x }) => x < 9, any: () => true },
+      sometimes: { high: ({ x }) => x > 6 },
+    });
+  const limits = [{}, { statesMax: 2 }];
+  const { properties } = await findAllViolations(spec({ about: "A counter.", build }), (given) =>
+    run(given.build({}), limits.shift()),
+  );
+  const high = properties.find(({ name }) => name === "high");
+  expect([high?.verdict, high?.trace?.length]).toEqual(["reached", 8]);
+});

@@ -19,6 +19,8 @@ export async function findAllViolations(
   expected?: string,
 ): Promise<RunResult> {
   const violated: PropertyResult[] = [];
+  // A later search has less time, and may end before it gets there again.
+  const reached = new Map<string, PropertyResult>();
   // The warnings about violated properties, which later searches no longer have. One may explain the violation.
   const warnings: string[] = [];
   const faults: string[] = [];
@@ -34,11 +36,14 @@ export async function findAllViolations(
       !result.properties.some(({ verdict }) => verdict === "unknown");
     if (!isLast) {
       for (const property of found) violated.push(property);
+      for (const own of result.properties) if (own.verdict === "reached") reached.set(keyOf(own), own);
       for (const warning of result.oddOptions ?? []) if (isAboutAny(warning, found)) warnings.push(warning);
       for (const fault of result.fileFaults ?? []) faults.push(fault);
       continue;
     }
-    const others = result.properties.filter((property) => !violated.some((other) => keyOf(property) === keyOf(other)));
+    const others = result.properties
+      .filter((property) => !violated.some((other) => keyOf(property) === keyOf(other)))
+      .map((property) => (property.verdict === "unknown" ? (reached.get(keyOf(property)) ?? property) : property));
     // Unlike a function that fails, that leaves the violations as they are.
     const isDoubt = result.failure?.isOfSecondSearch === true && violated.some(({ name }) => name !== expected);
     const failure = isDoubt ? null : result.failure;
