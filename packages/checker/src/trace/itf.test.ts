@@ -119,3 +119,9 @@ test("a file that is nested deeper than the stack gets the same message", () => 
   const json: unknown = JSON.parse(text.replace('"here"', "[".repeat(50_000) + "]".repeat(50_000)));
   expect(() => fromItf(json)).toThrow("nested more than 500 deep");
 });
+
+test("a loop has to be the index of a state", () => {
+  const trace: Trace = [0, 1].map((n) => ({ action: null, state: { n } }));
+  for (const loop of [0, 1]) expect(fromItf(toItf(trace, origin, loop)).loop).toBe(loop);
+  for (const loop of [-1, 0.5, 2]) expect(() => fromItf(toItf(trace, origin, loop))).toThrow("from 0 to 1");
+});

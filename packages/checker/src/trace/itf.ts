@@ -100,6 +100,9 @@ export function fromItf(json: unknown): {
   }));
   // A replay compares encodings, and values that are nested too deeply have none.
   for (const step of trace) for (const part of [step.action, step.state]) encode(part);
+  if (parsed.loop !== undefined && trace[parsed.loop] === undefined) {
+    throw new RangeError(`loop is ${parsed.loop}, and should be the index of a state, from 0 to ${trace.length - 1}`);
+  }
   const loop = parsed.loop === undefined ? {} : { loop: parsed.loop };
   return { origin: mutant === undefined ? origin : { ...origin, mutant }, trace, ...loop };
 }
