@@ -1,3 +1,4 @@
+import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
@@ -202,4 +203,24 @@ test("a property of node steps is not asked about the end of one run and the beg
     },
   });
   expect(await simulate(subject, { runsMax: 3 })).toMatchObject({ runs: 3, failure: null });
+});
+
+test("a timer that only longer runs set is not taken for a misspelt one", async () => {
+  const protocol: Protocol<Signature> = {
+    name: "late",
+    initial: () => 0,
+    start: (_, durable) => ({ state: { durable, volatile: null }, effects: [{ type: "setTimer", timer: "election" }] }),
+    step(_, state, { type }) {
+      if (type !== "request") return { state, effects: [] };
+      const durable = Number(state.durable) + 1;
+      return { state: { ...state, durable }, effects: durable === 4 ? [{ type: "setTimer", timer: "heartbeat" }] : [] };
+    },
+  };
+  const clients = { client: { to: [nodeId("a")], requests: Array.from({ length: 4 }, () => ({ type: "count" })) } };
+  const briefly = (timeouts: { readonly [timer: string]: number }) =>
+    simulate(cluster({ nodes: { a: { protocol, config: null } }, clients, timeouts }), { runsMax: 1, stepsMax: 1 });
+  const { coverage, ...counts } = await briefly({ heartbeat: 1 });
+  expect(counts).toMatchObject({ runs: 1, steps: 1, distinct: 2 });
+  expect(coverage.find(({ part }) => part === "nodes.a")?.values).toBeLessThan(5);
+  await expect(briefly({ hartbeat: 1 })).rejects.toThrow("names hartbeat, a timer that no node sets");
 });

@@ -74,6 +74,9 @@ export const STEPS_MAX = 500;
 const TURN_MILLISECONDS = 50;
 /** The time to shorten a trace, if the time limit leaves less. */
 const SHORTENING_MILLISECONDS_MIN = 30_000;
+/** At most so many further runs look for a timer that seems misspelt, for at most so long. */
+const TIMER_RUNS_MAX = 100;
+const TIMER_MILLISECONDS_MAX = 3_000;
 
 /** Makes random runs until a property breaks or a limit is reached. @throws SubjectError if the subject can't be explored */
 export function simulate(
@@ -130,9 +133,9 @@ export async function simulateWith(
     late = watchdog(() => assertCanBegin(system));
   }
   if (late !== null) runs.onLate(late);
-  const misspelt = runs.fault === null ? strayTimeout(system.timers()) : null;
-  if (misspelt !== null) throw new SubjectError(misspelt, true);
   coverage.note(runs.seed);
+  const misspelt = runs.fault === null ? await strayTimerOf(system, watchdog) : null;
+  if (misspelt !== null) throw new SubjectError(misspelt, true);
   const { fault, path } = runs;
   // A fault that is found just before the time limit is shortened too.
   const end = Math.max(started + millisecondsMax, performance.now() + SHORTENING_MILLISECONDS_MIN);
@@ -167,6 +170,23 @@ function warningsOf(
     ...prefixWarnings(subject),
     ...(properties.length === 0 ? [NO_PROPERTIES] : []),
   ];
+}
+
+/** As `strayTimeout`. Few or short runs may not get to the step that sets a timer, so further runs look for it first. */
+async function strayTimerOf(system: System, watchdog: Watchdog): Promise<string | null> {
+  if (strayTimeout(system.timers()) === null) return null;
+  const turns = new Turns(runsForTimers(system), TURN_MILLISECONDS);
+  const end = performance.now() + TIMER_MILLISECONDS_MAX;
+  while (!turns.isDone && performance.now() < end && watchdog(() => turns.take()) === null) await yieldToEvents();
+  return strayTimeout(system.timers());
+}
+
+/** Yields after each step. These runs are not among those that were asked for, so their faults are not reported. */
+function* runsForTimers(system: System): Generator<void, void> {
+  for (let seed = 0; seed < TIMER_RUNS_MAX && strayTimeout(system.timers()) !== null; seed++) {
+    const runs = new Runs(system, STEPS_MAX, seed);
+    while (runs.count === 0 && runs.fault === null) yield runs.advance();
+  }
 }
 
 /** @throws SubjectError if the constraint lets no initial state be explored */
