@@ -4,7 +4,7 @@ import { run } from "../run.ts";
 import { scriptedCluster } from "../testing/scripted.ts";
 import { collected } from "./console.ts";
 import { reportModelLine } from "./model-line.ts";
-import { reportActions, reportTrace } from "./text.ts";
+import { reportActions, reportCounts, reportTrace } from "./text.ts";
 
 function fail(): never {
   throw new Error("no step");
@@ -38,4 +38,12 @@ test.each([true, false])("a trace and the gate's line name a prefix: %s", async 
     reportModelLine(console, "a model", null, result, { exitCode: 12, differences: [] });
   });
   expect(lines.filter((line) => line.includes("prefix"))).toHaveLength(isNamed ? 2 : 0);
+});
+
+test("fields that were counted in a sample are marked as such", async () => {
+  const result = await run(scriptedCluster({ bob: {} }, {}));
+  const variety = [20_000, 5_000].map((values) => ({ part: "r", values, fields: [{ field: "n", values: 5_000 }] }));
+  expect(collected((console) => reportCounts(console, { ...result, variety }))).toEqual(
+    expect.arrayContaining(["    r  20,000  (in 5,000 of them: n 5,000)", "    r  5,000  (n 5,000)"]),
+  );
 });

@@ -16,6 +16,7 @@ import { labelLines, settledText } from "../valency/text.ts";
 import { isEqual } from "../values/equal.ts";
 import { isComplete } from "../run.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
+import { LOOKED_AT } from "./variety.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** With more parameters than this, a title leaves out those with default values. */
@@ -253,7 +254,8 @@ function reportVariety(console: Console, { variety = [] }: RunResult): void {
   const width = variety.reduce((most, { part }) => Math.max(most, part.length), 0);
   for (const { part, values, fields } of variety) {
     const details = fields.map((field) => `${field.field} ${count(field.values)}`).join(", ");
-    console.report(`    ${part.padEnd(width)}  ${count(values)}${details === "" ? "" : `  (${details})`}`);
+    const sample = values > LOOKED_AT ? `in ${count(LOOKED_AT)} of them: ` : "";
+    console.report(`    ${part.padEnd(width)}  ${count(values)}${details === "" ? "" : `  (${sample}${details})`}`);
   }
 }
 

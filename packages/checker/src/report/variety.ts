@@ -8,14 +8,14 @@ import { encode } from "../values/encode.ts";
 export interface Variety {
   readonly part: string;
   readonly values: number;
-  /** The same for its fields that vary most, by their paths. */
+  /** The same for its fields that vary most, by their paths. They are counted in at most 5,000 of its values. */
   readonly fields: readonly { readonly field: string; readonly values: number }[];
 }
 
 const PARTS_MAX = 3;
 const FIELDS_MAX = 4;
 /** Of parts with more values, so many are looked at, evenly spread. */
-const LOOKED_AT = 5_000;
+export const LOOKED_AT = 5_000;
 /** Fields of fields of fields are not told apart. */
 const DEPTH_MAX = 2;
 
