@@ -5,7 +5,7 @@ import type { Cluster } from "../cluster/cluster.ts";
 import { AFTER_PREFIX, hasPrefix } from "../cluster/prefix.ts";
 import type { Model } from "../model/model.ts";
 import { optionOf } from "../properties.ts";
-import type { PropertyId, PropertyKind } from "../properties.ts";
+import type { PropertyId } from "../properties.ts";
 import { misfitText } from "../refinement/text.ts";
 import { violationText } from "../report/text.ts";
 import type { PropertyResult } from "../run.ts";
@@ -15,20 +15,26 @@ import type { Claim } from "./from-trace.ts";
 export async function claimOf(
   subject: Cluster | Model,
   result: PropertyResult,
-  sentence: string = violationText(result, result.trace?.length ?? 0),
+  sentence: string = sentenceOf(result),
 ): Promise<Claim> {
-  const { name, kind, ending, misfit } = result;
+  const { name, ending, misfit } = result;
   return {
     property: name,
     sentence: subject.kind === "cluster" && hasPrefix(subject.options) ? `${sentence} ${AFTER_PREFIX}` : sentence,
     code: misfit === undefined ? await codeOf(subject, result) : misfitText(misfit),
-    label: result.valency?.disagreement === undefined ? labelOf(name, kind) : "two values are decided here",
+    label: labelOf(result),
     ...(ending === undefined ? {} : { loop: ending.loop }),
   };
 }
 
+function sentenceOf(result: PropertyResult): string {
+  // A replay does not find out which lemma is broken.
+  if (result.kind === "valency" && result.valency === undefined) return `Property ${result.name} does not hold.`;
+  return violationText(result, result.trace?.length ?? 0);
+}
+
 /** The fault in the last state; null if it is in the whole run. */
-function labelOf(name: string, kind: PropertyKind): string | null {
+function labelOf({ name, kind, valency }: PropertyResult): string | null {
   switch (kind) {
     case "always":
     case "quiescent":
@@ -39,7 +45,7 @@ function labelOf(name: string, kind: PropertyKind): string | null {
     case "alwaysPossible":
       return `${name} can't be reached from here`;
     case "valency":
-      return "one silent process blocks the others here";
+      return valencyLabel(valency);
     case "deadlock":
       return "no action is possible here";
     case "eventually":
@@ -47,6 +53,14 @@ function labelOf(name: string, kind: PropertyKind): string | null {
     case "sometimes":
       return null;
   }
+}
+
+/** @param found undefined for a replay, which only knows that the property is still violated */
+function valencyLabel(found: PropertyResult["valency"]): string {
+  if (found === undefined) return "the counterexample ends here";
+  if (found.disagreement !== undefined) return "two values are decided here";
+  if (found.silent !== undefined) return "one silent process blocks the others here";
+  return found.lemma === 3 ? "one event settles the decision from here" : "at most one decision is possible here";
 }
 
 async function codeOf({ options }: Cluster | Model, property: PropertyId): Promise<string | null> {
@@ -75,12 +89,15 @@ async function textOf(own: (...values: never) => unknown): Promise<string> {
   }
 }
 
+/** `nodes: nodes2` where it declares a variable: before an arrow, an assignment or `of`. In a record, both names are the author's. */
+const RENAMED = /([A-Za-z_$][\w$]*): (\1\d+)\b(?=[^();]*(?:\) =>| = | of ))/g;
+
 /**
  * Undoes the compiler's renaming of a parameter that hides a variable outside: `({ nodes: nodes2 }) => nodes2.length` was
  * `({ nodes }) => nodes.length`, unless it uses the variable outside too.
  */
 function withOwnNames(code: string): string {
-  return [...code.matchAll(/([A-Za-z_$][\w$]*): (\1\d+)\b/g)].reduce((text, [pattern, name = "", renamed = ""]) => {
+  return [...code.matchAll(RENAMED)].reduce((text, [pattern, name = "", renamed = ""]) => {
     if (wordIn(name).test(text.replaceAll(pattern, ""))) return text;
     return text.replaceAll(pattern, name).replaceAll(wordIn(renamed), name);
   }, code);

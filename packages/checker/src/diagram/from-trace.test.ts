@@ -14,6 +14,7 @@ import type { Trace, TraceStep } from "../trace/trace.ts";
 import type { Diagram } from "./diagram.ts";
 import { diagramOf } from "./from-trace.ts";
 import { layoutOf } from "./layout.ts";
+import { drawPanel } from "./panel.ts";
 
 /** The path that takes the successors with these numbers. */
 function walk(subject: Cluster, choices: readonly number[]): Trace {
@@ -137,6 +138,36 @@ test.each(["down", "stopped"])("a message that reaches a node that is %s is show
   expect(diagram.arrows).toMatchObject([{ arrived: 1, isLost: true }]);
   expect(diagram.steps[1]?.title).toBe(title);
   expect(traceText(trace)).toContain(`2. ${title}\n`);
+});
+
+test("a message that stays in flight after its delivery is not sent again", () => {
+  const delivered = (seen: number): TraceStep => ({
+    action: { name: "deliver ping", details: ping },
+    state: state(node(0), node(seen), [ping]),
+  });
+  const diagram = diagramOf([{ action: null, state: state(node(0), node(0), [ping]) }, delivered(1), delivered(2)]);
+  expect(diagram.arrows).toMatchObject([
+    { sent: 0, arrived: 1, isCopy: true },
+    { sent: 0, arrived: 2, isCopy: true },
+    { sent: 0, arrived: null, isCopy: false },
+  ]);
+  expect(drawPanel(diagram, 0).text.match(/a → b/g)).toHaveLength(1);
+});
+
+test("null is a durable state like any other", () => {
+  const unwritten = { durable: "x", volatile: null, disk: null };
+  const after = (name: string, before: Plain, now: Plain): readonly string[] =>
+    cardTexts(
+      diagramOf([
+        { action: null, state: state(before, node(0), []) },
+        { action: { name, details: { node: "a" } }, state: state(now, node(0), []) },
+      ]),
+    );
+  expect(after("persist", unwritten, { durable: "x", volatile: null })).toEqual(['2 a: write disk write ( "x")']);
+  expect(after("crash", unwritten, { status: "down", disk: null })).toEqual(['2 a: crash crash ( "x" → null)']);
+  expect(after("restart", { status: "down", disk: "x" }, { durable: null, volatile: null, disk: "x" })).toEqual([
+    '2 a: restart restart ( "x" → null)',
+  ]);
 });
 
 test("a forged message comes straight from the byzantine node, whose line says what it is", () => {

@@ -43,14 +43,15 @@ export function arrowsOf(trace: Trace, laneOf: (node: string) => number): readon
     const kind = verbAt(trace, step);
     const taken = envelopeOf(action?.details);
     const at = taken === null ? -1 : indexOf(flying, encode(taken));
-    if (kind === "deliver") end(at, step, {});
+    const now = envelopesIn(state["network"]).map((envelope) => ({ envelope, encoding: encode(envelope) }));
+    const isCopy = kind === "duplicate" || (kind === "deliver" && stays(flying[at], flying, now));
+    if (kind === "deliver" && !isCopy) end(at, step, {});
     // A forged message is never in flight.
     if (kind === "forge" && taken !== null) add({ ...taken, encoding: "", sent: step }, step, {});
     if (kind === "lose") end(at, step, { isLost: true });
     // A copy arrives, and the message stays in flight.
-    if (kind === "duplicate") add(flying[at], step, { isCopy: true });
+    if (isCopy) add(flying[at], step, { isCopy: true });
     // The rest follows from the network's content: of equal messages, those that were sent first are gone first.
-    const now = envelopesIn(state["network"]).map((envelope) => ({ envelope, encoding: encode(envelope) }));
     const left = now.map(({ encoding }) => encoding);
     const gone = flying.filter(({ encoding }) => {
       const at = left.indexOf(encoding);
@@ -67,6 +68,20 @@ export function arrowsOf(trace: Trace, laneOf: (node: string) => number): readon
   }
   while (flying.length > 0) end(0, null, {});
   return arrows.filter(({ from, to }) => from >= 0 && to >= 0);
+}
+
+/**
+ * Whether a delivery has left its message in flight, as with unlimited duplication. The step is the receiver's, so only a message
+ * of a node to itself can have been sent again.
+ */
+function stays(
+  delivered: InFlight | undefined,
+  before: readonly Pick<InFlight, "encoding">[],
+  after: readonly Pick<InFlight, "encoding">[],
+): boolean {
+  if (delivered === undefined || delivered.from === delivered.to) return false;
+  const countIn = (all: typeof before): number => all.filter(({ encoding }) => encoding === delivered.encoding).length;
+  return countIn(after) >= countIn(before);
 }
 
 function indexOf(flying: readonly InFlight[], encoding: string): number {

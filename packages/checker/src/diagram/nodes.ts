@@ -160,12 +160,12 @@ function halfOf(name: string, half: Plain | undefined): readonly (readonly [stri
 }
 
 function durableOf(node: Plain | undefined): Plain | undefined {
-  return isRecord(node) ? (node["durable"] ?? node["disk"]) : undefined;
+  return isRecord(node) ? node["durable" in node ? "durable" : "disk"] : undefined;
 }
 
 /** The disk's content, which is left out where it is the same as the memory's durable half. */
 function diskOf(node: Plain | undefined): Plain | undefined {
-  return isRecord(node) ? (node["disk"] ?? node["durable"]) : undefined;
+  return isRecord(node) ? node["disk" in node ? "disk" : "durable"] : undefined;
 }
 
 function isDown(node: Plain | undefined): boolean {

@@ -36,7 +36,9 @@ function partsAt(
 }
 
 function messagesAt({ arrows, lanes }: Diagram, step: number): readonly Markup[] {
-  const flying = arrows.filter(({ sent, arrived }) => sent <= step && (arrived === null || arrived > step));
+  // A copy is not a further message in the network.
+  const messages = arrows.filter(({ isCopy }) => !isCopy);
+  const flying = messages.filter(({ sent, arrived }) => sent <= step && (arrived === null || arrived > step));
   if (flying.length === 0) return [];
   const nameOf = (lane: number): string => lanes[lane]?.name ?? "";
   const lines = flying.map(({ from, to, label }): Entry => [`${nameOf(from)} → ${nameOf(to)}`, label]);

@@ -29,6 +29,8 @@ interface Seen {
   after: NodeView<Signature>;
   readonly place: Place;
   readonly sent: Envelope[];
+  /** Its number in the order of the check, in which a message arrives only after it has left. */
+  readonly number: number;
   clock: number;
 }
 
@@ -44,6 +46,7 @@ export class RecentEvents {
   /** The state of each node before its first event here. */
   readonly #first = new Map<NodeId, NodeView<Signature>>();
   #latest: Seen | null = null;
+  #count = 0;
 
   see(event: RecordedEvent<Signature>, place: Place): void {
     const { node, before, after } = event;
@@ -61,7 +64,7 @@ export class RecentEvents {
       return;
     }
     const [action, received] = described(event);
-    this.#latest = { node, action, received, before, after, place, sent: [], clock: 0 };
+    this.#latest = { node, action, received, before, after, place, sent: [], number: this.#count++, clock: 0 };
     events.push(this.#latest);
     if (events.length > 2 * EVENTS_MAX) events.splice(0, EVENTS_MAX);
   }
@@ -150,7 +153,9 @@ function flightsIn(events: readonly Seen[]): readonly Flight[] {
   }
   const received = events.flatMap((event): readonly Flight[] => {
     if (event.received === null) return [];
-    const same = sent.get(encode(event.received)) ?? [];
+    // An equal message that was sent later may be a consequence of this one.
+    const equal = sent.get(encode(event.received)) ?? [];
+    const same = equal.filter(({ flight }) => flight.sent !== null && flight.sent.number < event.number);
     // A message that arrives more often than it was sent is a duplicate of the last one.
     const found = same.find(({ isReceived }) => !isReceived) ?? same.at(-1);
     if (found !== undefined) found.isReceived = true;
