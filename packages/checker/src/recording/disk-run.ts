@@ -22,6 +22,8 @@ export class DiskRun {
   readonly #life: number;
   /** The step whose durable state was written, before the protocol is told. */
   #untold: number | null = null;
+  /** The last state of which the protocol was told. */
+  #told: Returned | null = null;
 
   constructor(digester: Digester, durable: Plain, life: number, earlier: Earlier) {
     this.#digester = digester;
@@ -87,7 +89,7 @@ export class DiskRun {
   /** The durable state of step `n`; the protocol is told now that it is on disk. */
   told(n: number, place: Place): Returned {
     const [flushed] = this.#returned;
-    if (this.#untold !== n) {
+    if (this.#untold !== n || this.#told === flushed) {
       const reason =
         flushed.n === n
           ? `the protocol was told twice that the durable state of step ${n} is on disk`
@@ -95,6 +97,7 @@ export class DiskRun {
       throw new Deviation("shell", "persistedBeforeFlush", place, reason);
     }
     this.#untold = null;
+    this.#told = flushed;
     return flushed;
   }
 

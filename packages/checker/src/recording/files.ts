@@ -55,11 +55,26 @@ export function nodeFiles(words: readonly string[]): readonly NodeFiles[] {
   return all.sort((a, b) => (a.node < b.node ? -1 : 1));
 }
 
-/** The records of a file, with the header. Skips an incomplete last line: the node was killed while writing it. */
+/**
+ * The records of a file, with the header. Skips an incomplete last line: the node was killed while writing it.
+ *
+ * @throws RecordingError if a line is damaged, or if joined files hide another node or an early end
+ */
 export function* recordsOf(path: string): Generator<Located> {
+  let node: NodeId | null = null;
+  let hasEnded = false;
   for (const { text, number, isWhole } of linesOf(path)) {
     if (!isWhole) return;
-    yield { record: parseRecord(path, number, text), path, line: number };
+    const record = parseRecord(path, number, text);
+    if (record.type === "header") {
+      // A file's first line gives its node, and its last line shows whether records are missing.
+      if (node !== null && (record.node !== node || !hasEnded)) {
+        throw new RecordingError(`${path} line ${number} begins another file. Name the files as the nodes wrote them.`);
+      }
+      node = record.node;
+    }
+    hasEnded = record.type === "end" && record.reason !== "failed";
+    yield { record, path, line: number };
   }
 }
 

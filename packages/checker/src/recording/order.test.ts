@@ -192,6 +192,31 @@ describe.each([
   });
 });
 
+test("a second record of the same write does not allow a second `persisted`", async () => {
+  const told = (life: Life): Life =>
+    life.add({ type: "flushed", n: 1 }).step({ type: "persisted", durable: 1 }, { type: "persisted", step: 1 });
+  const { deviation } = await check(told(told(new Life("a").step({ type: "request", request: { type: "write" } }))));
+  expect(deviation?.reason).toContain("told twice");
+});
+
+describe("files that were joined into one", () => {
+  const joined = (one: Life, other: Life): Life => other.records.reduce<Life>((all, record) => all.add(record), one);
+
+  test("are refused if that hides a torn end", async () => {
+    const sender = joined(new Life("b"), new Life("b", 2).stops());
+    const checked = async () => await check(new Life("a").receives("vote", "b").stops(), sender);
+    await expect(checked).rejects.toThrow("line 3 begins another file");
+  });
+
+  test("are refused if they belong to several nodes", async () => {
+    await expect(check(joined(new Life("a").stops(), new Life("b", 2)))).rejects.toThrow("line 4 begins another file");
+  });
+
+  test("are checked if nothing is missing", async () => {
+    expect((await check(joined(new Life("a").stops(), new Life("a", 2).stops()))).verdict).toBe("holds");
+  });
+});
+
 test("a step without a result is named with its place", async () => {
   const life = new Life("a").step({ type: "request", request: { type: "write" } });
   // As a protocol does with a request of a type that it does not know.
