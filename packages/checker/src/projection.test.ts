@@ -137,3 +137,18 @@ test("a projection with a side effect is refused in the first state", async () =
   expect(failure?.error.message).toContain("two calls with equal input differ");
   expect(failure?.trace).toHaveLength(1);
 });
+
+test("a projection that a step property makes may have other variables for the state after the step", async () => {
+  const verdictFor = async (mark: typeof projection<Node, boolean>) => {
+    const holds = (before: View, after: View): boolean => {
+      let limit = 99;
+      const hasReached = mark(({ disk }) => disk.count >= limit);
+      const isFar = before.nodes.map(hasReached).includes(true);
+      limit = 2;
+      return isFar || after.nodes.map(hasReached).includes(false);
+    };
+    return (await run(countingCluster({ step: { holds } }))).verdict;
+  };
+  expect(await verdictFor((read) => read)).toBe("violated");
+  expect(await verdictFor(projection)).toBe("violated");
+});

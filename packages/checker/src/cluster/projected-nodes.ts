@@ -13,6 +13,31 @@ import type { NodeViews } from "./node-views.ts";
 /** See `projection`. */
 export type Projection = (node: NodeView<Signature>) => unknown;
 
+/** Where a projection comes from. */
+interface Origin {
+  /** The first evaluation that has used it. */
+  readonly evaluation: number;
+  /** Whether another one has used it too. If not, the function may make it in each call. */
+  isLasting: boolean;
+}
+
+/** A projection with its results so far. */
+export class ProjectionUse {
+  readonly projection: Projection;
+  readonly origin: Origin;
+  readonly #byNode: IdMap[] = [];
+
+  constructor(projection: Projection, origin: Origin) {
+    this.projection = projection;
+    this.origin = origin;
+  }
+
+  /** By local state of a node, the ids of the results. */
+  resultsOf(node: number): IdMap {
+    return (this.#byNode[node] ??= new IdMap());
+  }
+}
+
 /** The results of projections, see `projection`, computed once for each local state. */
 export class ProjectedNodes {
   /** By id, the results as functions receive them. */
@@ -21,8 +46,7 @@ export class ProjectedNodes {
   readonly #views: NodeViews;
   readonly #recorder: Recorder;
   readonly #hasher: Hasher;
-  /** By projection and node: local state to result. */
-  readonly #known = new WeakMap<Projection, IdMap[]>();
+  readonly #firstUses = new WeakMap<Projection, ProjectionUse>();
 
   constructor(views: NodeViews, recorder: Recorder, hasher: Hasher) {
     this.#table = new Table("a projection", hasher);
@@ -32,19 +56,27 @@ export class ProjectedNodes {
     this.results = new GivenValues(recorder, (id) => recorder.give(this.#table.value(id)));
   }
 
-  /** By local state of a node, the ids of a projection's results so far. */
-  resultsOf(projection: Projection, node: number): IdMap {
-    let byNode = this.#known.get(projection);
-    if (byNode === undefined) this.#known.set(projection, (byNode = []));
-    return (byNode[node] ??= new IdMap());
+  /** Called each time that a function uses a projection, in whichever state. Those that last share their results. */
+  useOf(projection: Projection): ProjectionUse {
+    const { evaluation } = this.#recorder;
+    const first = this.#firstUses.get(projection);
+    if (first === undefined) {
+      const use = new ProjectionUse(projection, { evaluation, isLasting: false });
+      this.#firstUses.set(projection, use);
+      return use;
+    }
+    const { origin } = first;
+    origin.isLasting ||= origin.evaluation !== evaluation;
+    // The function may have changed the projection's variables since the last use, so this one gets its own results.
+    return origin.isLasting ? first : new ProjectionUse(projection, origin);
   }
 
   /** The id of a projection's result for a node in a local state. */
-  resultOf(projection: Projection, node: number, local: number): number {
-    const known = this.resultsOf(projection, node);
+  resultOf(use: ProjectionUse, node: number, local: number): number {
+    const known = use.resultsOf(node);
     const found = known.get(local);
     if (found !== ABSENT) return found;
-    const id = this.#project(projection, this.#views.view(node, local));
+    const id = this.#project(use.projection, this.#views.view(node, local));
     known.set(local, id);
     return id;
   }

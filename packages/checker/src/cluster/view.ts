@@ -8,7 +8,7 @@ import type { Recorder } from "../engine/recorder.ts";
 import { isProjection } from "../projection.ts";
 import type { Hasher } from "../values/hash.ts";
 import { ProjectedNodes } from "./projected-nodes.ts";
-import type { Projection } from "./projected-nodes.ts";
+import type { Projection, ProjectionUse } from "./projected-nodes.ts";
 import { bagList, GivenValues, perEvaluation } from "../engine/views.ts";
 import type { ViewContext } from "../engine/views.ts";
 import { didYouMean } from "@quorate/core/words";
@@ -38,15 +38,6 @@ export function givenParts(system: ClusterSystem, recorder: Recorder, hasher: Ha
   };
 }
 
-/** The reads of one projection by one function, for each node. */
-interface ProjectionReads {
-  readonly reads: readonly ProjectionRead[];
-  /** The first evaluation that has used it. */
-  readonly evaluation: number;
-  /** Whether another one has used it too. If not, the function may make it in each call. */
-  isLasting: boolean;
-}
-
 /** The state at the cursor, for one function. */
 export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenParts, context: ViewContext): View {
   const { cursor, recorder } = context;
@@ -54,25 +45,17 @@ export function clusterView(system: ClusterSystem, tuples: Tuples, given: GivenP
   const nodeAt = (node: number): NodeView<Signature> =>
     (given.nodes[node] as GivenValues<NodeView<Signature>>).value(recorder.take(nodeReads[node] as SlotRead));
   // The same reads each time: then all evaluations use the same few objects, which are in the processor's cache.
-  const projections = new WeakMap<Projection, ProjectionReads>();
-  const newReads = (read: Projection, isLasting: () => boolean): readonly ProjectionRead[] =>
-    nodeReads.map((_, node) => {
-      const project = (local: number): number => given.projected.resultOf(read, node, local);
-      return new ProjectionRead(cursor, node, project, given.projected.resultsOf(read, node), isLasting);
-    });
+  const projections = new WeakMap<ProjectionUse, readonly ProjectionRead[]>();
   const readsOf = (read: Projection): readonly ProjectionRead[] => {
-    const known = projections.get(read);
-    if (known === undefined) {
-      const reads = newReads(read, () => made.isLasting);
-      const made: ProjectionReads = { reads, evaluation: recorder.evaluation, isLasting: false };
-      projections.set(read, made);
-      return reads;
-    }
-    known.isLasting ||= known.evaluation !== recorder.evaluation;
-    if (known.isLasting) return known.reads;
-    // The function may have changed the projection's variables since the last use, so this one gets its own results.
-    const separate: Projection = (node) => read(node);
-    return newReads(separate, () => known.isLasting);
+    const use = given.projected.useOf(read);
+    const known = projections.get(use);
+    if (known !== undefined) return known;
+    const reads = nodeReads.map((_, node) => {
+      const project = (local: number): number => given.projected.resultOf(use, node, local);
+      return new ProjectionRead(cursor, node, project, use.resultsOf(node), () => use.origin.isLasting);
+    });
+    projections.set(use, reads);
+    return reads;
   };
   const projected = (read: Projection): readonly unknown[] =>
     readsOf(read).map((result, node) => recorder.places.at(node, given.projected.results.value(recorder.take(result))));
