@@ -267,6 +267,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     if (latest === null) return { applied: 0, state: machine.initial };
     for (const { command } of runnable.deliveries(durable, 0, latest.applied)) this.#saver.onApplied(command);
     if (latest === checkpoint) this.#saver.onFound(latest);
+    else if (checkpoint !== null && checkpoint.applied < latest.applied) this.#saver.onRestored(true);
     return { applied: latest.applied, state: machine.fromChunks(latest.chunks) };
   }
 
@@ -516,7 +517,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       case "restored":
         this.#hasMembers = membersOf(this.store).length > 0;
         this.#sweeper = new Sweeper();
-        this.#saver.onRestored();
+        this.#saver.onRestored(this.#options.storage.checkpoint !== null);
         this.#options.listener.onRestored?.();
         break;
       case "answer":
@@ -556,8 +557,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     } else if (request.type === "read" && "id" in request) {
       this.#reads.onRefused(request.id);
     } else if (request.type !== "snapshot") {
-      // The other requests are the protocol's own. After a start, the protocol refuses to cut the log until it knows what is
-      // committed; a later state is cut instead.
+      // The other requests are the protocol's own. A cut is only refused if a received snapshot has shortened the log already.
       const refusal = this.#options.runnable.refusal(request.type, reason);
       if (refusal !== null) this.#options.listener.onRefused(refusal);
     }
@@ -578,6 +578,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   }
 
   #cutIfDue(followers: readonly Follower[] | null): void {
+    // After a start, the protocol refuses a cut until it knows what is committed, and no cut is requested twice.
+    if (this.#view.commitIndex < this.applied) return;
     // A cut makes the transfer of a snapshot begin again, so whoever may be sending one has to look at the others.
     const peers = this.#options.runnable.peers?.(this.#config, stateOf(this.#shell.state));
     const cut = this.#saver.cut(peers ?? followers);

@@ -62,6 +62,8 @@ export class StateSaver {
   /** When a chunk of this member's snapshot was last sent. */
   #chunkSentAt = -Infinity;
   #isDiskSlow = false;
+  /** Whether the last saved state is older than the snapshot. Its pages stay on the disk until another one replaces it. */
+  #isOutdated = false;
 
   constructor(options: StateSaverOptions) {
     this.#options = options;
@@ -90,8 +92,10 @@ export class StateSaver {
     this.#compaction.onSaved(this.#compaction.mark(checkpoint));
   }
 
-  onRestored(): void {
+  /** A snapshot from another member has replaced the state. `hasSaved` if the disk has a saved state, which is then an earlier one. */
+  onRestored(hasSaved: boolean): void {
     this.#compaction.onRestored();
+    this.#isOutdated = hasSaved || this.#saving !== null;
   }
 
   /** With some protocols a member that does not lead sends snapshots too, and does not know what their receivers lack. */
@@ -148,7 +152,8 @@ export class StateSaver {
     // What was moved into the history only counts against the memory. The cheap saves that keep a start short go on.
     const isFull = !isSmall && storage.changedBytes + this.#archived >= limits.changedBytes;
     const changedBytes = isFull ? limits.changedBytes : storage.changedBytes;
-    if (this.#saving !== null || !this.#compaction.isDue(clock.now(), changedBytes, { isAlone, isSmall })) return;
+    if (this.#saving !== null) return;
+    if (!this.#isOutdated && !this.#compaction.isDue(clock.now(), changedBytes, { isAlone, isSmall })) return;
     this.#save(present()).catch(onFailure);
   }
 
@@ -161,6 +166,7 @@ export class StateSaver {
     const { storage, clock } = this.#options;
     const begun = clock.now();
     const mark = this.#compaction.mark(checkpoint);
+    this.#isOutdated = false;
     this.#archived = 0;
     this.#relievedAt = this.#compaction.appliedBytes;
     this.#replaced += storage.changedBytes;
