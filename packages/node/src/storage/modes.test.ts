@@ -1,6 +1,16 @@
 /** Other users of the machine can't read a member's data, even in an existing directory. */
 
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { log } from "@quorate/core";
@@ -42,4 +52,19 @@ test("a folder that all users share, and an operator's files, stay as they are",
   await (await open(folder)).close();
   expect([folder, script].map((path) => statSync(path).mode & 0o7777)).toEqual([0o1777, 0o755]);
   expect(readableByOthers(folder)).toEqual([]);
+});
+
+test("a member's file behind a link is closed to others too, but not the target of another link", async () => {
+  const directory = join(folder, "data");
+  await (await open(directory)).close();
+  const [moved, other] = [join(folder, "moved"), join(folder, "other")];
+  renameSync(join(directory, "journal-0"), moved);
+  symlinkSync(moved, join(directory, "journal-0"));
+  writeFileSync(other, "");
+  symlinkSync(other, join(directory, "data.mdb.copy"));
+  symlinkSync(join(folder, "missing"), join(directory, "heard.json"));
+  for (const path of [moved, other]) chmodSync(path, 0o644);
+  expect(readableByOthers(directory)).toEqual([join(directory, "journal-0")]);
+  await (await open(directory)).close();
+  expect([moved, other].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o644]);
 });

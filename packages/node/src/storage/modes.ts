@@ -1,6 +1,7 @@
 /** Makes a data directory readable only by the user that runs the node, whatever the umask and the directory's creator. */
 
 import { chmodSync, closeSync, openSync, readdirSync, statSync } from "node:fs";
+import type { Dirent } from "node:fs";
 import { join } from "node:path";
 import { MEMBER_FILES } from "./file-names.ts";
 
@@ -36,10 +37,15 @@ export function readableByOthers(directory: string): readonly string[] {
 }
 
 function pathsOf(directory: string): readonly string[] {
-  // A longer name is that of a new version that is being written, or of a copy.
-  const files = readdirSync(directory, { withFileTypes: true }).filter(
-    (entry) => entry.isFile() && MEMBER_FILES.some((own) => entry.name.startsWith(own)),
-  );
+  const files = readdirSync(directory, { withFileTypes: true }).filter((entry) => isOwn(directory, entry));
   const isShared = (statSync(directory).mode & STICKY) !== 0;
   return [...(isShared ? [] : [directory]), ...files.map(({ name }) => join(directory, name))];
+}
+
+function isOwn(directory: string, entry: Dirent): boolean {
+  // A longer name is that of a new version that is being written, or of a copy.
+  if (!entry.isSymbolicLink()) return entry.isFile() && MEMBER_FILES.some((own) => entry.name.startsWith(own));
+  // An operator may have moved a file to another disk. The member never opens other links.
+  if (!MEMBER_FILES.includes(entry.name)) return false;
+  return statSync(join(directory, entry.name), { throwIfNoEntry: false })?.isFile() === true;
 }
