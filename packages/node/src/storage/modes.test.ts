@@ -1,6 +1,6 @@
 /** Other users of the machine can't read a member's data, even in an existing directory. */
 
-import {
+import fs, {
   chmodSync,
   mkdirSync,
   mkdtempSync,
@@ -11,10 +11,11 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { log } from "@quorate/core";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { open } from "./harness.ts";
 import { readableByOthers } from "./modes.ts";
 
@@ -67,4 +68,28 @@ test("a member's file behind a link is closed to others too, but not the target 
   expect(readableByOthers(directory)).toEqual([join(directory, "journal-0")]);
   await (await open(directory)).close();
   expect([moved, other].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o644]);
+});
+
+test("a link that can't be followed is left to the code that reads the file", async () => {
+  symlinkSync("heard.json", join(folder, "heard.json"));
+  symlinkSync(join("data.mdb", "below"), join(folder, "admission.json"));
+  await (await open(folder)).close();
+  expect(readableByOthers(folder)).toEqual([]);
+});
+
+test("a file behind a link on a read-only file system is reported, and does not prevent a start", async () => {
+  const [moved, link] = [join(folder, "moved"), join(folder, "member.json")];
+  writeFileSync(moved, "{}");
+  chmodSync(moved, 0o644);
+  symlinkSync(moved, link);
+  const chmod = vi.spyOn(fs, "chmodSync").mockImplementation(() => {
+    throw Object.assign(new Error("read-only file system"), { code: "EROFS" });
+  });
+  syncBuiltinESMExports();
+  onTestFinished(() => {
+    chmod.mockRestore();
+    syncBuiltinESMExports();
+  });
+  await (await open(folder)).close();
+  expect(readableByOthers(folder)).toEqual([link]);
 });

@@ -1,6 +1,6 @@
 /** Makes a data directory readable only by the user that runs the node, whatever the umask and the directory's creator. */
 
-import { chmodSync, closeSync, openSync, readdirSync, statSync } from "node:fs";
+import { chmodSync, closeSync, existsSync, openSync, readdirSync, statSync } from "node:fs";
 import type { Dirent } from "node:fs";
 import { join } from "node:path";
 import { MEMBER_FILES } from "./file-names.ts";
@@ -8,6 +8,8 @@ import { MEMBER_FILES } from "./file-names.ts";
 const OTHERS = 0o077;
 /** Marks a folder that all users share, such as the one for temporary files. */
 const STICKY = 0o1000;
+/** The errors for a file of another user, and for one that a link places on a read-only file system. */
+const UNCHANGEABLE: readonly unknown[] = ["EPERM", "EROFS"];
 
 /**
  * Removes the rights of other users from `directory` and the member's files. Creates missing `files`, since LMDB would create them
@@ -24,7 +26,7 @@ export function keepPrivate(directory: string, files: readonly string[]): void {
     try {
       chmodSync(path, mode & 0o700);
     } catch (error) {
-      if (!(error instanceof Error) || !("code" in error) || error.code !== "EPERM") throw error;
+      if (!(error instanceof Error) || !("code" in error) || !UNCHANGEABLE.includes(error.code)) throw error;
     }
   }
 }
@@ -45,7 +47,9 @@ function pathsOf(directory: string): readonly string[] {
 function isOwn(directory: string, entry: Dirent): boolean {
   // A longer name is that of a new version that is being written, or of a copy.
   if (!entry.isSymbolicLink()) return entry.isFile() && MEMBER_FILES.some((own) => entry.name.startsWith(own));
-  // An operator may have moved a file to another disk. The member never opens other links.
+  // An operator may have moved a file to another disk. A link with any other name does not lead to the member's data.
   if (!MEMBER_FILES.includes(entry.name)) return false;
-  return statSync(join(directory, entry.name), { throwIfNoEntry: false })?.isFile() === true;
+  const path = join(directory, entry.name);
+  // If a link can't be followed, the code that reads the file reports that, with better advice.
+  return existsSync(path) && statSync(path).isFile();
 }
