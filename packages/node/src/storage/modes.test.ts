@@ -1,6 +1,6 @@
 /** Other users of the machine can't read a member's data, even in an existing directory. */
 
-import fs, {
+import {
   chmodSync,
   mkdirSync,
   mkdtempSync,
@@ -11,11 +11,10 @@ import fs, {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { log } from "@quorate/core";
-import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test } from "vitest";
 import { open } from "./harness.ts";
 import { readableByOthers } from "./modes.ts";
 
@@ -55,7 +54,7 @@ test("a folder that all users share, and an operator's files, stay as they are",
   expect(readableByOthers(folder)).toEqual([]);
 });
 
-test("a member's file behind a link is closed to others too, but not the target of another link", async () => {
+test("a member's file behind a link is reported if others can read it, and no link's target is changed", async () => {
   const directory = join(folder, "data");
   await (await open(directory)).close();
   const [moved, other] = [join(folder, "moved"), join(folder, "other")];
@@ -65,9 +64,9 @@ test("a member's file behind a link is closed to others too, but not the target 
   symlinkSync(other, join(directory, "data.mdb.copy"));
   symlinkSync(join(folder, "missing"), join(directory, "heard.json"));
   for (const path of [moved, other]) chmodSync(path, 0o644);
-  expect(readableByOthers(directory)).toEqual([join(directory, "journal-0")]);
   await (await open(directory)).close();
-  expect([moved, other].map((path) => statSync(path).mode & 0o777)).toEqual([0o600, 0o644]);
+  expect(readableByOthers(directory)).toEqual([join(directory, "journal-0")]);
+  expect([moved, other].map((path) => statSync(path).mode & 0o777)).toEqual([0o644, 0o644]);
 });
 
 test("a link that can't be followed is left to the code that reads the file", async () => {
@@ -75,21 +74,4 @@ test("a link that can't be followed is left to the code that reads the file", as
   symlinkSync(join("data.mdb", "below"), join(folder, "admission.json"));
   await (await open(folder)).close();
   expect(readableByOthers(folder)).toEqual([]);
-});
-
-test("a file behind a link on a read-only file system is reported, and does not prevent a start", async () => {
-  const [moved, link] = [join(folder, "moved"), join(folder, "member.json")];
-  writeFileSync(moved, "{}");
-  chmodSync(moved, 0o644);
-  symlinkSync(moved, link);
-  const chmod = vi.spyOn(fs, "chmodSync").mockImplementation(() => {
-    throw Object.assign(new Error("read-only file system"), { code: "EROFS" });
-  });
-  syncBuiltinESMExports();
-  onTestFinished(() => {
-    chmod.mockRestore();
-    syncBuiltinESMExports();
-  });
-  await (await open(folder)).close();
-  expect(readableByOthers(folder)).toEqual([link]);
 });

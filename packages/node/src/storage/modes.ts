@@ -1,6 +1,6 @@
 /** Makes a data directory readable only by the user that runs the node, whatever the umask and the directory's creator. */
 
-import { chmodSync, closeSync, existsSync, openSync, readdirSync, statSync } from "node:fs";
+import { chmodSync, closeSync, existsSync, lstatSync, openSync, readdirSync, statSync } from "node:fs";
 import type { Dirent } from "node:fs";
 import { join } from "node:path";
 import { MEMBER_FILES } from "./file-names.ts";
@@ -8,25 +8,23 @@ import { MEMBER_FILES } from "./file-names.ts";
 const OTHERS = 0o077;
 /** Marks a folder that all users share, such as the one for temporary files. */
 const STICKY = 0o1000;
-/** The errors for a file of another user, and for one that a link places on a read-only file system. */
-const UNCHANGEABLE: readonly unknown[] = ["EPERM", "EROFS"];
 
 /**
  * Removes the rights of other users from `directory` and the member's files. Creates missing `files`, since LMDB would create them
  * readable by others.
  *
- * Files of other users stay as they are: the volumes of some container clusters are like that. So does a shared folder.
- * See `readableByOthers`.
+ * Files of other users stay as they are: the volumes of some container clusters are like that. So does a shared folder, and
+ * a file behind a link, which may lead to any file of the machine. See `readableByOthers`.
  */
 export function keepPrivate(directory: string, files: readonly string[]): void {
   for (const file of files) closeSync(openSync(join(directory, file), "a", 0o600));
   for (const path of pathsOf(directory)) {
     const { mode } = statSync(path);
-    if ((mode & OTHERS) === 0) continue;
+    if ((mode & OTHERS) === 0 || (path !== directory && lstatSync(path).isSymbolicLink())) continue;
     try {
       chmodSync(path, mode & 0o700);
     } catch (error) {
-      if (!(error instanceof Error) || !("code" in error) || !UNCHANGEABLE.includes(error.code)) throw error;
+      if (!(error instanceof Error) || !("code" in error) || error.code !== "EPERM") throw error;
     }
   }
 }
