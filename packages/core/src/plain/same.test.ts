@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { Plain } from "./plain.ts";
 import { isSame } from "./same.ts";
 
@@ -20,4 +20,14 @@ test.each<[Plain, Plain, boolean]>([
 ])("%j and %j are the same: %s", (a, b, expected) => {
   expect(isSame(a, b)).toBe(expected);
   expect(isSame(b, a)).toBe(expected);
+});
+
+test("byte strings are compared in place, since a list of their bytes takes many times their memory", () => {
+  const [a, b] = [new Uint8Array(1000), new Uint8Array(1000)];
+  const iterations = [a, b].map((value) => vi.spyOn(value, Symbol.iterator));
+  expect(isSame(a, b)).toBe(true);
+  expect(isSame(a, new Uint8Array(1001))).toBe(false);
+  b[999] = 1;
+  expect(isSame(a, b)).toBe(false);
+  for (const iteration of iterations) expect(iteration).not.toHaveBeenCalled();
 });

@@ -6,10 +6,16 @@ export function isSame(a: Plain, b: Plain): boolean {
   if (a === b) return true;
   if (a === null || b === null || typeof a !== "object" || typeof b !== "object") return false;
   if (a instanceof Uint8Array || b instanceof Uint8Array) {
-    return a instanceof Uint8Array && b instanceof Uint8Array && isSameList([...a], [...b]);
+    return a instanceof Uint8Array && b instanceof Uint8Array && isSameBytes(a, b);
   }
   if (isList(a) || isList(b)) return isList(a) && isList(b) && isSameList(a, b);
   return isSameRecord(a, b);
+}
+
+function isSameBytes(a: Uint8Array, b: Uint8Array): boolean {
+  if (a.length !== b.length) return false;
+  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false;
+  return true;
 }
 
 type Fields = { readonly [field: string]: Plain };
