@@ -5,6 +5,7 @@
 
 import { chunksEnd } from "../leader-log/index.ts";
 import { entryAt, lastIndex, slice } from "../log/index.ts";
+import { countWithin } from "../plain/size.ts";
 import type { NodeId, Signature } from "../protocol.ts";
 import { send, unchanged, withVolatile } from "./effects.ts";
 import type { Behind, Context, Decisions, Index, RoundsConfig, RoundsDurable, RoundsState } from "./types.ts";
@@ -104,7 +105,8 @@ function nextDecisions<C extends Signature>(
   let start = starts.at(-1);
   while (start !== undefined && starts.length <= max && start.round < latest && start.index >= log.before) {
     const { round, index } = start;
-    const some = fitting(config, slice(log, index + 1, Math.min(lastIndex(log), index + config.messagesPerRoundMax)));
+    const count = countWithin(config.messagesPerRoundMax, config.bytesPerRoundMax);
+    const some = fitting(config, slice(log, index + 1, Math.min(lastIndex(log), index + count)));
     start = startAfter<C>(durable, index + some.length);
     starts.push(start);
     messages.push({ type: "decisions", round, next: start.round, latest, entries: slice(log, index + 1, start.index) });

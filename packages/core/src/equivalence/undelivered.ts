@@ -1,7 +1,7 @@
 /** The messages that a node has received and not delivered: R_delivered without A_delivered in the paper. */
 
 import type { NodeId } from "../protocol.ts";
-import { sizeOf } from "../plain/size.ts";
+import { countWithin, sizeOf } from "../plain/size.ts";
 import { lastDelivered, withoutDelivered } from "./position.ts";
 import type { Content, Messages, Position, Spread } from "./types.ts";
 
@@ -53,9 +53,10 @@ export function proposalOf(limits: Limits, undelivered: readonly Messages[]): re
 /** All of this node's `messages` for other nodes, in portions within the limits. */
 export function spreadsOf(limits: Limits, messages: Messages): readonly Spread[] {
   const portions: Spread[] = [];
+  const count = countWithin(limits.messagesPerRoundMax, limits.bytesPerRoundMax);
   let at = 0;
   while (at < messages.contents.length) {
-    const contents = fitting(limits, messages.contents.slice(at, at + limits.messagesPerRoundMax));
+    const contents = fitting(limits, messages.contents.slice(at, at + count));
     portions.push({ type: "messages", life: messages.life, first: messages.first + at, contents });
     at += contents.length;
   }
@@ -67,7 +68,7 @@ export function fitting<T extends Content | { readonly content: Content }>(
   { messagesPerRoundMax, bytesPerRoundMax }: Limits,
   items: readonly T[],
 ): readonly T[] {
-  const first = items.slice(0, messagesPerRoundMax);
+  const first = items.slice(0, countWithin(messagesPerRoundMax, bytesPerRoundMax));
   if (bytesPerRoundMax === null || first.length <= 1) return first;
   let bytes = 0;
   const end = first.findIndex((item) => (bytes += sizeOf(item)) > bytesPerRoundMax);

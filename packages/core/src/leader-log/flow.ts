@@ -4,7 +4,7 @@ import { lastIndex, slice } from "../log/index.ts";
 import type { Log } from "../log/index.ts";
 import { isRecord } from "../plain/plain.ts";
 import type { Plain } from "../plain/plain.ts";
-import { sizeOf } from "../plain/size.ts";
+import { countWithin, sizeOf } from "../plain/size.ts";
 
 export type FlowOptions = {
   /** The maximal number of entries in a message. Default: 256. */
@@ -70,7 +70,8 @@ export function batch<E extends Plain>(
   log: Log<E>,
   next: number,
 ): readonly E[] {
-  const entries = slice(log, next, Math.min(lastIndex(log), next - 1 + entriesPerMessageMax));
+  const count = countWithin(entriesPerMessageMax, bytesPerMessageMax);
+  const entries = slice(log, next, Math.min(lastIndex(log), next - 1 + count));
   // A single entry is sent whatever its size.
   if (bytesPerMessageMax === null || entries.length <= 1) return entries;
   let bytes = 0;
