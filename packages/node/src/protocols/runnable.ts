@@ -27,7 +27,7 @@ export type ProtocolSetup = {
 export type ProtocolView = {
   /** Null if no leader is known. */
   readonly leader: NodeId | null;
-  /** The term, view, ballot or epoch. */
+  /** The term, view, ballot or epoch. A leader that restarts must lead in a new one, or an expiry from before could end a renewed lease. */
   readonly term: number;
   readonly commitIndex: number;
   readonly lastIndex: number;
