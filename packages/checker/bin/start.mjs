@@ -102,6 +102,8 @@ function importedFiles() {
 
 /** From now on, modules in TypeScript can be imported. */
 async function allowSources(compiled) {
+  // It must not start a thread for hooks where nothing else needs one.
+  if (!hasSynchronousHooks()) module.register(new URL("./esbuild-hooks.mjs", import.meta.url));
   const { register } = await import("tsx/esm/api");
   register();
   const data = { compiled, port: imported.port2 };
