@@ -6,6 +6,7 @@ import { esbuild } from "../esbuild.ts";
 import { FINDING } from "./compile.ts";
 import type { Edit } from "./edit.ts";
 import { OLDER_PLACE, PLACE, PLACE_NAMES, placeOf, withPrefix } from "./place.ts";
+import { sharingChecker } from "./shared-checker.ts";
 
 const SCRIPT = /\.[cm]?[jt]sx?$/;
 const MODULE_SYNTAX = /^(import|export)[\s{*"']/m;
@@ -28,7 +29,7 @@ export async function bundleEdited(specFile: string, edit: Edit): Promise<string
     banner: {
       js: `import { createRequire as __quorateRequireAt } from "node:module"; const require = ${requireAt(resolve(specFile))};`,
     },
-    plugins: [edit.plugin(withPlace), AS_IN_NODE],
+    plugins: [edit.plugin(withPlace), ...sharingChecker(edit.file), AS_IN_NODE],
   });
   return outputFiles[0]?.text ?? "";
 }

@@ -4,7 +4,7 @@ import { realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { BuildOptions, Plugin } from "esbuild";
+import type { BuildOptions, OnResolveResult, Plugin } from "esbuild";
 import { AS_IN_NODE, usersConditions } from "../catalog/resolving.ts";
 import { esbuild } from "../esbuild.ts";
 import { PLACE_NAMES } from "./place.ts";
@@ -57,21 +57,23 @@ const ONE_BY_ONE = {
 } satisfies BuildOptions;
 
 /**
- * Leaves out the running checker, which need not be compiled for specs: it is loaded already. A project may have another version of
- * it, which is compiled.
+ * Gives `instead` for imports of the running checker, which need not be compiled for specs: it is loaded already. A project may have
+ * another version of it, which is compiled.
  */
-const WITHOUT_CHECKER: Plugin = {
-  name: "without-checker",
-  setup: (bundler) => {
-    const own = fileURLToPath(new URL("../../src/index.ts", import.meta.url));
-    bundler.onResolve({ filter: new RegExp(`^${CHECKER}$`) }, async ({ path, pluginData, ...place }) => {
-      // This function is called for its own question too.
-      if (pluginData === WITHOUT_CHECKER) return undefined;
-      const found = await bundler.resolve(path, { ...place, pluginData: WITHOUT_CHECKER });
-      return found.path === realpathSync(own) ? { path, external: true } : found;
-    });
-  },
-};
+export function withoutChecker(instead: OnResolveResult): Plugin {
+  return {
+    name: "without-checker",
+    setup: (bundler) => {
+      const own = fileURLToPath(new URL("../../src/index.ts", import.meta.url));
+      bundler.onResolve({ filter: new RegExp(`^${CHECKER}$`) }, async ({ path, pluginData, ...place }) => {
+        // This function is called for its own question too.
+        if (pluginData === instead) return undefined;
+        const found = await bundler.resolve(path, { ...place, pluginData: instead });
+        return found.path === realpathSync(own) ? instead : found;
+      });
+    },
+  };
+}
 
 /**
  * Compiles specs with all that they import, except for the running checker.
@@ -91,7 +93,7 @@ export async function compileModules(specFiles: readonly string[]): Promise<Comp
       outdir: "/",
       metafile: true,
       loader: { ".node": "empty" },
-      plugins: [WITHOUT_CHECKER, AS_IN_NODE],
+      plugins: [withoutChecker({ path: CHECKER, external: true }), AS_IN_NODE],
     });
     // Node loads native addons itself.
     const modules = Object.entries(metafile.inputs).filter(([path]) => !path.endsWith(".node"));

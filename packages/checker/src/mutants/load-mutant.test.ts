@@ -1,7 +1,9 @@
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { spec } from "../index.ts";
 import { compileModules } from "./compile.ts";
 import { Linker } from "./linker.ts";
 import { loadMutantSpec } from "./load-mutant.ts";
@@ -88,11 +90,11 @@ describe.for(["linked", "bundled"])("a mutant that is %s", (way) => {
     const folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate ü-")));
     onTestFinished(() => rmSync(folder, { recursive: true }));
     const at = (name: string): string => join(folder, name);
-    const spec = `${head} export default { kind: "spec", about: word, stack: new Error().stack };`;
+    const text = `${head} export default { kind: "spec", about: word, stack: new Error().stack };`;
     for (const [name, source] of Object.entries({
       ...files,
       "package.json": `{ "type": "module" }`,
-      "spec.ts": spec,
+      "spec.ts": text,
     })) {
       mkdirSync(dirname(at(name)), { recursive: true });
       writeFileSync(at(name), source);
@@ -113,3 +115,28 @@ describe.for(["linked", "bundled"])("a mutant that is %s", (way) => {
     });
   });
 });
+
+test.for([
+  ["spec.ts", "old", true],
+  ["@quorate/checker/src/spec.ts", 'kind: "spec",', false],
+] as const)(
+  "a bundled mutant of %s has the running checker, unless that may need the edit",
+  async ([file, find, isShared]) => {
+    const folder = realpathSync(mkdtempSync(join(tmpdir(), "quorate-")));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const at = (name: string): string => join(folder, name);
+    mkdirSync(at("node_modules/@quorate"), { recursive: true });
+    symlinkSync(fileURLToPath(new URL("../..", import.meta.url)), at("node_modules/@quorate/checker"));
+    writeFileSync(
+      at("spec.ts"),
+      `import { spec } from "@quorate/checker"; export default { kind: "spec", about: "old", spec };`,
+    );
+
+    const loaded = await loadMutantSpec(
+      { name: "words", specFile: at("spec.ts"), manifestFile: at("manifest.json"), mutantsFile: at("mutants.ts") },
+      { id: "1", about: "", source: "", parameters: {}, property: "", file, find, replace: find },
+    );
+
+    expect(Reflect.get(loaded, "spec") === spec).toBe(isShared);
+  },
+);

@@ -54,7 +54,7 @@ function loadLinked(files: SpecFiles, mutant: Mutant, linker: Linker, code: stri
   }
 }
 
-/** The module of a spec, evaluated with copies of all that it imports. */
+/** The module of a spec, evaluated with copies of what it imports. */
 async function loadBundled(files: SpecFiles, mutant: Mutant): Promise<Loaded> {
   const edit = new Edit(files.mutantsFile, mutant);
   const bundle = await bundleEdited(files.specFile, edit).catch((error: unknown) => {
