@@ -1,6 +1,7 @@
 /** Runs jobs in parallel, with one thread for each processor. */
 
 import { availableParallelism } from "node:os";
+import { setTimeout } from "node:timers/promises";
 import type { Worker } from "node:worker_threads";
 import { isShipped } from "../catalog/shipped.ts";
 import type { Progress } from "../run.ts";
@@ -76,7 +77,6 @@ export class Pool {
     onEnd: (job: Job, end: JobEnd) => void,
   ): Promise<void> {
     const ends: JobEnd[] = [];
-    const queue = new JobQueue(jobs);
     let reported = 0;
     signal.addEventListener("abort", () => {
       for (const thread of this.#threads) void thread.end();
@@ -85,13 +85,18 @@ export class Pool {
     const modules = compileModules(specsOfMutants(jobs));
     const edits = compileInTurn(jobs, modules, signal);
     const proved = new ProvedModels();
+    const usersSpecs = await usersSpecsOf(jobs);
+    const queue = new JobQueue(jobs, usersSpecs);
     const work = async (thread: Thread): Promise<void> => {
       try {
         await this.#engines;
-        for (let index = queue.next(thread); index !== null && !signal.aborted; index = queue.next(thread)) {
+        while (!signal.aborted) {
+          if (queue.wouldRestartToHelp(thread)) await pause(RESTART_MS, AbortSignal.any([queue.emptied, signal]));
+          const index = queue.next(thread);
+          if (index === null) break;
           const job = jobs[index] as Job;
           const edited = await edits[index];
-          thread.useFor((await isShipped(job.files.specFile)) ? SHIPPED : job.files.specFile);
+          thread.useFor(usersSpecs.has(job.files.specFile) ? job.files.specFile : SHIPPED);
           if (job.type === "mutant") thread.useModules(await modules);
           // Then the thread has ended, and would never answer.
           if (signal.aborted) break;
@@ -114,6 +119,21 @@ export class Pool {
     };
     await Promise.all(this.#threads.map(work));
   }
+}
+
+/** About the time that a thread needs to start again and load a spec. If the other jobs begin within it, that was not worth it. */
+const RESTART_MS = 1_000;
+
+/** Ends early if `signal` is aborted. */
+async function pause(ms: number, signal: AbortSignal): Promise<void> {
+  await setTimeout(ms, undefined, { signal }).catch(() => {});
+}
+
+/** The files of the specs that are not shipped. */
+async function usersSpecsOf(jobs: readonly Job[]): Promise<ReadonlySet<string>> {
+  const files = new Set(jobs.map((job) => job.files.specFile));
+  for (const file of files) if (await isShipped(file)) files.delete(file);
+  return files;
 }
 
 function specsOfMutants(jobs: readonly Job[]): readonly string[] {
