@@ -98,6 +98,13 @@ function cached(key: string, compute: () => number): number {
   return known;
 }
 
+/** A new error each time would make `caught` the slowest habit. */
+const MISSING = new TypeError("There is no such item.");
+
+function fail(): never {
+  throw MISSING;
+}
+
 const habits: { readonly [H in Habit]: Reader } = {
   notes: ({ s, t }) => {
     const seen = new Set<number>();
@@ -110,7 +117,7 @@ const habits: { readonly [H in Habit]: Reader } = {
   includes: ({ s }, { n }) => s.indexOf(n) + (s.includes(n) ? 2 : 1),
   caught: ({ x, t }, _parameters, { n }) => {
     try {
-      return (t.find((item) => item.n === n) as Item).n;
+      return (t.find((item) => item.n === n) ?? fail()).n;
     } catch {
       return x;
     }
