@@ -1,6 +1,8 @@
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { openConsole } from "../report/console.ts";
 import type { Job } from "./jobs.ts";
 import { Pool } from "./pool.ts";
@@ -21,4 +23,35 @@ test("a run that is stopped before its first mutant begins ends at once", async 
   // The specs of mutants are being compiled now.
   controller.abort();
   await expect(ended).resolves.toBeUndefined();
+});
+
+test("the timers of a spec don't run while its thread waits to help with another spec", async () => {
+  const own = mkdtempSync(join(tmpdir(), "quorate-"));
+  onTestFinished(() => rmSync(own, { recursive: true }));
+  const [ended, late] = [join(own, "ended"), join(own, "late")];
+  const jobOf = (name: string, code: string): Job => {
+    const specFile = join(own, `${name}.ts`);
+    writeFileSync(
+      specFile,
+      `import { existsSync, writeFileSync } from "node:fs";
+      import { setTimeout } from "node:timers/promises";
+      import { model, spec, value } from "@quorate/checker";
+      const [ended, late] = ${JSON.stringify([ended, late])};
+      ${code}
+      export default spec({ about: "", parameters: {}, build: () => model({ x: value(0) }, { actions: () => ({}) }) });`,
+    );
+    const files = { name, specFile, manifestFile: "", mutantsFile: "" };
+    return { type: "model", files, setting: { model: name, parameters: {}, expect: null }, reduce: false };
+  };
+  const first = jobOf("first", `setInterval(() => existsSync(ended) && writeFileSync(late, ""), 5);`);
+  const second = jobOf("second", `while (!existsSync(ended)) await setTimeout(5); await setTimeout(100);`);
+
+  const ends: unknown[] = [];
+  await new Pool(2).doJobs(openConsole(false), [first, second, second], new AbortController().signal, (job, end) => {
+    ends.push(end);
+    if (job === first) setImmediate(() => writeFileSync(ended, ""));
+  });
+
+  expect(ends.map((end) => end instanceof Error)).toEqual([false, false, false]);
+  expect(existsSync(late)).toBe(false);
 });

@@ -91,7 +91,10 @@ export class Pool {
       try {
         await this.#engines;
         while (!signal.aborted) {
-          if (queue.wouldRestartToHelp(thread)) await pause(RESTART_MS, AbortSignal.any([queue.emptied, signal]));
+          if (queue.wouldRestartToHelp(thread)) {
+            thread.leaveSpec();
+            await pause(RESTART_MS, AbortSignal.any([queue.emptied, signal]));
+          }
           const index = queue.next(thread);
           if (index === null) break;
           const job = jobs[index] as Job;
@@ -121,7 +124,10 @@ export class Pool {
   }
 }
 
-/** About the time that a thread needs to start again and load a spec. If the other jobs begin within it, that was not worth it. */
+/**
+ * About the time that a thread needs to start again and load a spec. A thread waits this long before it helps with another thread's
+ * spec: if the remaining jobs all begin within that time, a new start would not have paid off.
+ */
 const RESTART_MS = 1_000;
 
 /** Ends early if `signal` is aborted. */
@@ -160,6 +166,9 @@ function compileInTurn(
 /** Stands for all specs that are shipped, which change nothing that they share. */
 const SHIPPED = "shipped";
 
+/** Differs from every spec, so the thread starts again for its next job. */
+const NO_SPEC = "";
+
 /** Before any spec could change it. */
 const ENVIRONMENT = { ...process.env };
 
@@ -196,6 +205,12 @@ class Thread {
     this.#worker = startWorker();
     this.#hasModules = false;
     this.useEngine(this.#engine);
+  }
+
+  /** Ends the thread until `useFor` starts it again. While it waits, a timer of its last spec could throw and change the verdict. */
+  leaveSpec(): void {
+    this.#spec = NO_SPEC;
+    void this.end();
   }
 
   /** Has to be called before the first mutant. */
