@@ -102,7 +102,7 @@ function importedFiles() {
 
 /** From now on, modules in TypeScript can be imported. */
 async function allowSources(compiled) {
-  // It must not start a thread for hooks where nothing else needs one.
+  // `module.register` starts a thread for hooks. With synchronous hooks there is none, and it would cost more than this hook saves.
   if (!hasSynchronousHooks()) module.register(new URL("./esbuild-hooks.mjs", import.meta.url));
   const { register } = await import("tsx/esm/api");
   register();

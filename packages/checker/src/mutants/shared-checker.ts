@@ -10,7 +10,10 @@ import { CHECKER, withoutChecker } from "./compile.ts";
 /** The folder with the checker and core. */
 const PACKAGES = fileURLToPath(new URL("../../..", import.meta.url));
 
-/** A bundle has no place from which it could import, so it finds the checker in a global. A process may have several checkers. */
+/**
+ * A bundle is loaded from a `data:` URL, which can't import packages, so it finds the checker in a global. The key is random, since a
+ * process may have loaded several copies of the checker.
+ */
 const KEY = `quorate.checker.${randomUUID()}`;
 const NAMESPACE = "running-checker";
 
