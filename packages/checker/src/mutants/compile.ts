@@ -57,7 +57,7 @@ const ONE_BY_ONE = {
 } satisfies BuildOptions;
 
 /**
- * Gives `instead` for imports of the running checker, which need not be compiled for specs: it is loaded already. A project may have
+ * Resolves imports of the running checker to `instead`. It is loaded already, and need not be compiled for specs. A project may have
  * another version of it, which is compiled.
  */
 export function withoutChecker(instead: OnResolveResult): Plugin {
@@ -66,7 +66,7 @@ export function withoutChecker(instead: OnResolveResult): Plugin {
     setup: (bundler) => {
       const own = fileURLToPath(new URL("../../src/index.ts", import.meta.url));
       bundler.onResolve({ filter: new RegExp(`^${CHECKER}$`) }, async ({ path, pluginData, ...place }) => {
-        // This function is called for its own question too.
+        // The call of `resolve` below comes here too.
         if (pluginData === instead) return undefined;
         const found = await bundler.resolve(path, { ...place, pluginData: instead });
         return found.path === realpathSync(own) ? instead : found;
