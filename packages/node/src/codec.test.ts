@@ -113,6 +113,35 @@ test("names of earlier values are written again, also after an error", () => {
   expectSame(decode(encode(value)), value);
 });
 
+test.each(["", "n", "nam", "name", "näme€", "n".repeat(63), "n".repeat(64), "n".repeat(70_000)])(
+  "a name that was written before has the same bytes (%#)",
+  (name) => {
+    const bytes = Buffer.concat([Buffer.from([0x09, 1, 0]), encode(name), encode(true)]);
+    expect([encode({ [name]: true }), encode({ [name]: true })]).toEqual([bytes, bytes]);
+  },
+);
+
+test("a name is whole wherever the buffer ends", () => {
+  const name = "n".repeat(101);
+  encode({ [name]: null });
+  for (let left = 0; left < 140; left++) {
+    // After a value of megabytes, the buffer has its first size again.
+    encode(new Uint8Array(5 * 1024 * 1024));
+    const value = [new Uint8Array(64 * 1024 - left), { [name]: left }];
+    expect(isDeepStrictEqual(decode(encode(value)), value)).toBe(true);
+  }
+});
+
+test.each([
+  [127, [0x7f]],
+  [128, [0x80, 0x01]],
+  [16_384, [0x80, 0x80, 0x01]],
+])("a record can have %d fields", (count, length) => {
+  const record = Object.fromEntries(Array.from({ length: count }, (_, at) => [`f${at}`, at]));
+  expect([...encode(record).subarray(1, 1 + length.length)]).toEqual(length);
+  expect(decode(encode({ before: 1, record, after: 2 }))).toEqual({ before: 1, record, after: 2 });
+});
+
 test("a name is written once", () => {
   const items = Array.from({ length: 100 }, (_, index) => ({ aLongNameOfAField: index % 60 }));
   expect(encode(items).length).toBeLessThan(100 * 4 + 40);

@@ -37,14 +37,27 @@ const SCRATCH_BYTES = 64 * 1024;
 const SCRATCH_KEPT_BYTES = 4 * 1024 * 1024;
 /** From this number of code units on, the built-in copy is faster than a loop. */
 const LOOP_MAX = 24;
+const INT32_MAX = 2 ** 31 - 1;
 const WIDE = /[^\0-\xff]/;
 
 let scratch: Buffer = Buffer.alloc(SCRATCH_BYTES);
+/** The same memory, for writing four bytes at once. */
+let view: DataView = viewOf(scratch);
 let end = 0;
 let values = 0;
 
-/** A field's name, with its number in the latest value that has it, and the name that followed it last time. */
-type Name = { readonly field: string; call: number; number: number; next: Name | null };
+/**
+ * A field's name, with its number in the latest value that has it, and the name that followed it last time. Once it has been written,
+ * `words` has its `length` bytes: each entry of a log has the same names again.
+ */
+type Name = {
+  readonly field: string;
+  call: number;
+  number: number;
+  next: Name | null;
+  readonly words: number[];
+  length: number;
+};
 /** Names of all values: most have the same few, and a new map for each value would take longer than writing it. */
 const names = new Map<string, Name>();
 const NAMES_KEPT_MAX = 10_000;
@@ -140,16 +153,29 @@ function begin(): void {
 }
 
 function written(): Buffer {
-  const bytes = Buffer.from(scratch.subarray(0, end));
-  if (scratch.length > SCRATCH_KEPT_BYTES) scratch = Buffer.alloc(SCRATCH_BYTES);
+  const bytes = Buffer.allocUnsafe(end);
+  scratch.copy(bytes, 0, 0, end);
+  if (scratch.length > SCRATCH_KEPT_BYTES) useScratch(Buffer.alloc(SCRATCH_BYTES));
   return bytes;
 }
 
 function makeRoom(bytes: number): void {
-  if (end + bytes <= scratch.length) return;
+  if (end + bytes > scratch.length) grow(bytes);
+}
+
+function grow(bytes: number): void {
   const larger = Buffer.alloc(Math.max(2 * scratch.length, end + bytes));
   scratch.copy(larger, 0, 0, end);
-  scratch = larger;
+  useScratch(larger);
+}
+
+function useScratch(bytes: Buffer): void {
+  scratch = bytes;
+  view = viewOf(bytes);
+}
+
+function viewOf({ buffer, byteOffset, length }: Buffer): DataView {
+  return new DataView(buffer, byteOffset, length);
 }
 
 function writeValue(value: Plain, depth: number): void {
@@ -179,26 +205,52 @@ function writeRecord(record: { readonly [field: string]: Plain }, depth: number)
   if (prototype !== Object.prototype && prototype !== null) {
     throw new CodecError(`An instance of ${record.constructor.name} is not plain data.`);
   }
-  // Only in this form does V8 go through the fields without a list of them, and without a search for each.
-  let count = 0;
-  for (const field in record) if (Object.prototype.hasOwnProperty.call(record, field)) count += 1;
   scratch[end++] = TAG.record;
-  writeLength(count);
+  // Nearly always one byte is enough, and counting first would take another pass.
+  const countAt = end++;
+  let count = 0;
+  // Only in this form does V8 go through the fields without a list of them, and without a search for each.
   for (const field in record) {
     if (!Object.prototype.hasOwnProperty.call(record, field)) continue;
     const value = record[field];
     if (value === undefined) throw new CodecError(`The field ${field} is undefined, which is not plain data.`);
     const name = nameOf(field);
     makeRoom(32);
-    if (name.call === call) {
-      writeLength(name.number);
-    } else {
-      numberName(name);
-      scratch[end++] = 0;
-      writeString(field);
-    }
+    if (name.call === call) writeLength(name.number);
+    else writeNewName(name);
     writeValue(value, depth + 1);
+    count += 1;
   }
+  if (count <= 0x7f) scratch[countAt] = count;
+  else insertLength(countAt, count);
+}
+
+/** Writes a length that needs more than the one byte that was left for it. */
+function insertLength(at: number, length: number): void {
+  const rest = Buffer.from(scratch.subarray(at + 1, end));
+  makeRoom(8);
+  end = at;
+  writeLength(length);
+  end += rest.copy(scratch, end);
+}
+
+function writeNewName(name: Name): void {
+  numberName(name);
+  const { words, length } = name;
+  if (length === 0) return spellName(name);
+  makeRoom(length + 4);
+  for (let at = 0; at < words.length; at++) view.setInt32(end + 4 * at, words[at] ?? 0, true);
+  end += length;
+}
+
+/** Writes a name for the first time, and keeps its bytes. */
+function spellName(name: Name): void {
+  const from = end;
+  scratch[end++] = 0;
+  writeString(name.field);
+  makeRoom(4);
+  for (let at = from; at < end; at += 4) name.words.push(view.getInt32(at, true));
+  name.length = end - from;
 }
 
 /** Names mostly come in the same order as before, which saves the search. */
@@ -206,7 +258,7 @@ function nameOf(field: string): Name {
   const likely = lastName?.next ?? null;
   if (likely !== null && likely.field === field) return (lastName = likely);
   let name = names.get(field);
-  if (name === undefined) names.set(field, (name = { field, call: 0, number: 0, next: null }));
+  if (name === undefined) names.set(field, (name = { field, call: 0, number: 0, next: null, words: [], length: 0 }));
   if (lastName !== null) lastName.next = name;
   return (lastName = name);
 }
@@ -231,8 +283,9 @@ function writeNumber(value: number): void {
 function writeLength(length: number): void {
   let rest = length;
   while (rest > 0x7f) {
-    scratch[end++] = (rest % 0x80) + 0x80;
-    rest = Math.floor(rest / 0x80);
+    // The lowest bits are right for all safe integers, and `%` is slow once V8 has seen a large one.
+    scratch[end++] = (rest & 0x7f) | 0x80;
+    rest = rest <= INT32_MAX ? rest >>> 7 : Math.floor(rest / 0x80);
   }
   scratch[end++] = rest;
 }
@@ -246,25 +299,27 @@ function writeBytes(bytes: Uint8Array): void {
 }
 
 function writeString(text: string): void {
-  makeRoom(16 + 2 * text.length);
-  if (text.length <= LOOP_MAX) {
+  // Strings come in many forms, and V8 searches for this field at each use.
+  const { length } = text;
+  makeRoom(16 + 2 * length);
+  if (length <= LOOP_MAX) {
     const bytes = scratch;
     const from = end + 1;
-    for (let i = 0; i < text.length; i++) {
+    for (let i = 0; i < length; i++) {
       const unit = text.charCodeAt(i);
       if (unit > 0xff) return writeWide(text);
       bytes[from + i] = unit;
     }
-    bytes[end] = SHORT_STRING + text.length;
-    end = from + text.length;
+    bytes[end] = SHORT_STRING + length;
+    end = from + length;
   } else if (WIDE.test(text)) {
     writeWide(text);
   } else {
-    if (text.length <= SMALL_MAX) {
-      scratch[end++] = SHORT_STRING + text.length;
+    if (length <= SMALL_MAX) {
+      scratch[end++] = SHORT_STRING + length;
     } else {
       scratch[end++] = TAG.narrow;
-      writeLength(text.length);
+      writeLength(length);
     }
     end += scratch.write(text, end, "latin1");
   }
