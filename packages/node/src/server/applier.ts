@@ -196,7 +196,8 @@ export class Applier<M extends MachineSignature> {
       const state = tidy(this.#replica.state);
       if (state === null) this.#isTidy = true;
       else {
-        this.#replica = { ...this.#replica, state };
+        // A spread has another shape for V8, which would then compile all code that applies commands again.
+        this.#replica = { applied: this.#replica.applied, state };
         this.#hold(relieve(state));
       }
       ms = now() - begun;

@@ -108,7 +108,8 @@ export class Compaction {
 
   /** Called when so many versions that a compaction had hidden were removed. */
   onSwept(changed: number): void {
-    this.#applied = { ...this.#applied, changes: this.#applied.changes + changed };
+    const { commands, bytes, changes } = this.#applied;
+    this.#applied = { commands, bytes, changes: changes + changed };
   }
 
   /** Whether to save the state now. `changedBytes` is the size of pages to write that replace stored ones. */

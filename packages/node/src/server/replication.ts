@@ -49,7 +49,7 @@ import { Inbox } from "./inbox.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
 import { isUpkeep, Overload } from "./overload.ts";
-import { once, repeatedAnswerTo } from "./session-machine.ts";
+import { once, repeatedAnswerTo, withStore } from "./session-machine.ts";
 import type { Once } from "./session-machine.ts";
 import { withOwnTime } from "./session-room.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
@@ -172,7 +172,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
         if (store === null) return null;
         const archived = archivedBetween(state.machine, store);
         this.#saver.onSwept(changesBetween(state.machine, store), archived, storage.changedBytes - changedBytes);
-        return { ...state, machine: store };
+        return withStore(state, store);
       },
       isAwaited: () => this.#proposals.size > 0,
       pilesUp: (before, after) => pilesUp(before.machine, after.machine),

@@ -123,7 +123,7 @@ export const once: StateMachine<Once> = {
 };
 
 /** Names each field, since V8 is slow to spread the state. */
-function withStore(state: OnceState, machine: StoreState): Required<OnceState> {
+export function withStore(state: OnceState, machine: StoreState): Required<OnceState> {
   if (machine === state.machine) return state;
   return { lineage: state.lineage, room: state.room, bytes: state.bytes, sessions: state.sessions, machine };
 }

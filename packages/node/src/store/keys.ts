@@ -53,6 +53,11 @@ function withKeys(
   };
 }
 
+/** The result has the same shape as that of a put. With another one, V8 would compile all code for puts again. */
+export function withSegments(state: StoreState, segments: StoreState["segments"]): StoreState {
+  return withKeys(state, state.revision, { ...state, segments });
+}
+
 /** Puts `key`. `before` is its current version. */
 export function putKey(
   { state, subs }: Draft,

@@ -1,5 +1,6 @@
 /** Begins and closes segments, and builds their filters, in small steps between commands. No answer depends on when it does. */
 
+import { withSegments } from "../keys.ts";
 import { byVersion } from "../orders.ts";
 import type { Versions } from "../orders.ts";
 import { Pace } from "../slices.ts";
@@ -34,7 +35,7 @@ export class Segmenter {
   /** The state after the next step, or null if nothing is left to do. */
   step(state: StoreState): StoreState | null {
     const segments = this.#withFilterStep(state.segments) ?? this.#withNext(state);
-    return segments === null ? null : { ...state, segments };
+    return segments === null ? null : withSegments(state, segments);
   }
 
   #withNext({ history, segments, revision }: StoreState): Segments | null {
