@@ -6,7 +6,7 @@ import { startCompilingLittle } from "./compiler.ts";
 const isNode20 = process.versions.node.startsWith("20.");
 const DEFAULT = "--interrupt-budget=67584";
 
-test.runIf(isNode20)("Node 20 has the setting, with the default that counts after a start", () => {
+test.runIf(isNode20)("Node 20 has the setting, with the default that stored code is compiled with", () => {
   const options = execFileSync(process.execPath, ["--v8-options"], { encoding: "utf8" });
   expect(process.versions.v8).toMatch(/^11\.3\./);
   expect(options).toContain(`default: ${DEFAULT}\n`);
@@ -18,12 +18,12 @@ function tagWith(budget: string): number {
   return cachedDataVersionTag();
 }
 
-test.runIf(isNode20)("a start changes it, and it is as before at the end, also if the start fails", async () => {
-  const [changed, usual] = [tagWith("--interrupt-budget=500000"), tagWith(DEFAULT)];
-  expect(changed).not.toBe(usual);
+test.runIf(isNode20)("it is high during a start, and low afterwards, also if the start fails", async () => {
+  const [high, low] = [tagWith("--interrupt-budget=500000"), tagWith("--interrupt-budget=30000")];
+  expect(new Set([high, low, tagWith(DEFAULT)]).size).toBe(3);
 
-  expect(await startCompilingLittle(() => Promise.resolve(cachedDataVersionTag()))).toBe(changed);
-  expect(cachedDataVersionTag()).toBe(usual);
+  expect(await startCompilingLittle(() => Promise.resolve(cachedDataVersionTag()))).toBe(high);
+  expect(cachedDataVersionTag()).toBe(low);
   await expect(startCompilingLittle(() => Promise.reject(new Error("no disk")))).rejects.toThrow("no disk");
-  expect(cachedDataVersionTag()).toBe(usual);
+  expect(cachedDataVersionTag()).toBe(low);
 });

@@ -8,6 +8,11 @@ const HAS_BUDGET: boolean = process.versions.v8.startsWith("11.3.");
 const BUDGET = "--interrupt-budget";
 const USUAL = `${BUDGET}=67584`;
 const START_BYTES = 500_000;
+/**
+ * Less than usual: much of a member's code runs only once for a whole batch of requests, and V8 would still be compiling it after
+ * ten seconds of full load.
+ */
+const SERVING_BYTES = 30_000;
 
 /**
  * Lets V8 compile few functions for speed, until `startCompilingLittle` has ended. By default this takes a fifth of a start's processor
@@ -21,15 +26,12 @@ export function compileLittle(): boolean {
   return true;
 }
 
-/**
- * Runs a member's start with `compileLittle`. Functions that serve clients must not wait longer than usual, so the default counts again
- * at the end.
- */
+/** Runs a member's start with `compileLittle`. From its end on, V8 compiles functions early. */
 export async function startCompilingLittle<T>(start: () => Promise<T>): Promise<T> {
   if (!compileLittle()) return await start();
   try {
     return await start();
   } finally {
-    setFlag(USUAL, USUAL);
+    setFlag(`${BUDGET}=${SERVING_BYTES}`, USUAL);
   }
 }
