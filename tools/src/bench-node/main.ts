@@ -16,6 +16,8 @@ import { jobsWith, runJobs } from "./jobs.ts";
 import { misfitIn } from "./modes.ts";
 import { say } from "./progress.ts";
 import { benchProtocols, tableOf } from "./protocols.ts";
+import { ETCD, firstRelease, QUORATE } from "./rivals.ts";
+import type { Rival } from "./rivals.ts";
 import { Servers } from "./servers.ts";
 import type { Kind } from "./servers.ts";
 
@@ -26,6 +28,7 @@ const USAGE = `Usage: npm run bench:node -- [options]
   --rounds N    of both, one after the other, for each figure (3): the table has the round whose ratio is the median
   --only TEXT   only the figures whose name has TEXT in it
   --long        also memory after a million keys, and a start after 1 GiB of log: some minutes more
+  --release     compare with Quorate's first release instead of etcd; needs a clone with its history, and npm's registry
   --protocols   instead of all that: a table of the protocols that quorate runs, without etcd
   --catch-up    instead of all that: how a member catches up over a poor line, with each protocol; --only names a case or a protocol
   --fan-out     instead of all that: the same as --jobs, for what goes to very many clients at once; --only names a case
@@ -34,7 +37,7 @@ const USAGE = `Usage: npm run bench:node -- [options]
   --bytes N     with --jobs: the size of their values (100)
   --heap MIB    with --jobs: the limit of quorate's heap; without it, Node's own
 
-All but --protocols and --catch-up need etcd: apt-get install etcd-server.`;
+All but --release, --protocols and --catch-up need etcd: apt-get install etcd-server.`;
 
 function fail(message: string): never {
   process.stderr.write(`${message}\n\n${USAGE}\n`);
@@ -47,6 +50,7 @@ type Values = {
   readonly rounds: string;
   readonly only: string;
   readonly long: boolean;
+  readonly release: boolean;
   readonly protocols: boolean;
   readonly "catch-up": boolean;
   readonly "fan-out": boolean;
@@ -67,6 +71,7 @@ function read(): Values {
         rounds: { type: "string", default: "3" },
         only: { type: "string", default: "" },
         long: { type: "boolean", default: false },
+        release: { type: "boolean", default: false },
         protocols: { type: "boolean", default: false },
         "catch-up": { type: "boolean", default: false },
         "fan-out": { type: "boolean", default: false },
@@ -124,7 +129,8 @@ if (values["catch-up"]) {
   }
   process.exit(0);
 }
-if (spawnSync("etcd", ["--version"]).error !== undefined) fail("There is no etcd on this machine.");
+const needsEtcd = !values.release || values["fan-out"] || values.jobs;
+if (needsEtcd && spawnSync("etcd", ["--version"]).error !== undefined) fail("There is no etcd on this machine.");
 if (values["fan-out"]) {
   const cases = FAN_OUT_CASES.filter(({ name }) => name.includes(values.only));
   if (cases.length === 0) fail(`No case has "${values.only}" in its name.`);
@@ -157,12 +163,14 @@ const figures: readonly Figure[] = [
 if (figures.length === 0) fail(`No figure has "${values.only}" in its name.`);
 
 type Result = { readonly value: number; readonly detail: string };
-type Round = { readonly [kind in Kind]: Result };
+type Round = { readonly quorate: Result; readonly other: Result };
 
-async function measure(figure: Figure, kind: Kind, round: number): Promise<Result> {
+const rival = (values.release ? firstRelease() : ETCD) ?? process.exit(1);
+
+async function measure(figure: Figure, { name, kind, shape }: Rival, round: number): Promise<Result> {
   // Each figure gets new servers, so that earlier ones don't affect it.
-  say(`${figure.name}: ${kind}${rounds === 1 ? "" : `, round ${round + 1} of ${rounds}`}`);
-  const servers = await Servers.start(kind, folderOf(kind), figure.shape);
+  say(`${figure.name}: ${name}${rounds === 1 ? "" : `, round ${round + 1} of ${rounds}`}`);
+  const servers = await Servers.start(kind, folderOf(kind), { ...figure.shape, ...shape });
   try {
     return await figure.measure(servers);
   } finally {
@@ -173,19 +181,19 @@ async function measure(figure: Figure, kind: Kind, round: number): Promise<Resul
 /** The order alternates, so that a machine that becomes slower or faster during the run favours neither. */
 async function measureBoth(figure: Figure, round: number): Promise<Round> {
   if (round % 2 === 0) {
-    const quorate = await measure(figure, "quorate", round);
-    return { quorate, etcd: await measure(figure, "etcd", round) };
+    const quorate = await measure(figure, QUORATE, round);
+    return { quorate, other: await measure(figure, rival, round) };
   }
-  const etcd = await measure(figure, "etcd", round);
-  return { etcd, quorate: await measure(figure, "quorate", round) };
+  const other = await measure(figure, rival, round);
+  return { other, quorate: await measure(figure, QUORATE, round) };
 }
 
-const ratioOf = ({ quorate, etcd }: Round): number => quorate.value / etcd.value;
+const ratioOf = ({ quorate, other }: Round): number => quorate.value / other.value;
 
 const print = (line: string): void => {
   process.stdout.write(`${line}\n`);
 };
-print(`${"".padEnd(46)}${"quorate".padStart(12)}${"etcd".padStart(12)}   ratio`);
+print(`${"".padEnd(46)}${"quorate".padStart(12)}${rival.name.padStart(12)}   ratio`);
 for (const figure of figures) {
   const all: Round[] = [];
   for (let round = 0; round < rounds; round++) all.push(await measureBoth(figure, round));
@@ -194,9 +202,9 @@ for (const figure of figures) {
   if (lowest === undefined || median === undefined || highest === undefined) continue;
   const format = (value: number): string => (value >= 100 ? value.toFixed(0) : value.toFixed(2)).padStart(12);
   const name = `${figure.name} (${figure.unit}, ${figure.better} is better)`;
-  const values = `${format(median.quorate.value)}${format(median.etcd.value)}`;
+  const values = `${format(median.quorate.value)}${format(median.other.value)}`;
   const range = rounds === 1 ? "" : `   ${ratioOf(lowest).toFixed(2)} to ${ratioOf(highest).toFixed(2)}`;
   print(`${name.padEnd(46)}${values}   ${ratioOf(median).toFixed(2)}${range}`);
   print(`  quorate: ${median.quorate.detail}`);
-  print(`  etcd:    ${median.etcd.detail}`);
+  print(`  ${`${rival.name}:`.padEnd(8)} ${median.other.detail}`);
 }

@@ -5,6 +5,8 @@ test.each([
   [["warm", "only"], null],
   [["keys", "jobs"], null],
   [["only", "jobs"], null],
+  [["release", "only"], null],
+  [["release", "jobs"], "--release has no effect with --jobs."],
   [["warm", "protocols"], "--warm has no effect with --protocols."],
   [["jobs", "fan-out"], "--jobs has no effect with --fan-out."],
   [["keys"], "--keys has no effect without --jobs."],

@@ -1,6 +1,6 @@
 /** Which flags go together. A flag that was ignored in silence would let a figure seem to be of another measurement. */
 
-const USUAL_FLAGS: readonly string[] = ["seconds", "warm", "rounds", "only", "long"];
+const USUAL_FLAGS: readonly string[] = ["seconds", "warm", "rounds", "only", "long", "release"];
 
 /** Of several modes, the first in this list runs. */
 const FLAGS_OF_MODES: ReadonlyMap<string, readonly string[]> = new Map([

@@ -22,6 +22,8 @@ export type Shape = {
   readonly heapMiB?: number;
   /** Only for quorate. */
   readonly protocol?: string;
+  /** Only for quorate: the file of its command, if it is not that of this clone. */
+  readonly binary?: string;
 };
 
 /** In MiB: what only the process has, and the parts of files in memory, which the system can drop at any time. */
@@ -59,7 +61,7 @@ export class Servers {
   };
 
   static async start(kind: Kind, directory: string, shape: Shape): Promise<Servers> {
-    const { size, sync, snapshotCount = 100_000, heapMiB, protocol } = shape;
+    const { size, sync, snapshotCount = 100_000, heapMiB, protocol, binary = BINARY } = shape;
     const heap = heapMiB === undefined ? [] : [`--max-old-space-size=${heapMiB}`];
     const names = Array.from({ length: size }, (_, at) => `m${at + 1}`);
     const ports = await Promise.all(names.map(() => freePorts(3)));
@@ -89,7 +91,7 @@ export class Servers {
         name,
         client,
         metrics,
-        args: kind === "quorate" ? [...heap, BINARY, "serve", ...flags] : flags,
+        args: kind === "quorate" ? [...heap, binary, "serve", ...flags] : flags,
         process: null,
       };
     });

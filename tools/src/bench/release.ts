@@ -1,16 +1,14 @@
 /** Compares the command with that of the first release: on the models and mutants of that one's gate, and on single models. */
 
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { stderr } from "node:process";
-import { jobsIn, ROOT, selecting, timeCheck, warmUp } from "./command.ts";
+import { jobsIn, selecting, timeCheck, warmUp } from "./command.ts";
 import type { Timed } from "./command.ts";
+import { installRelease, RELEASE } from "./install-release.ts";
 import { count, print, row } from "./print.ts";
 import { MODELS } from "./search.ts";
 
-const RELEASE = "ca1ee82";
 /** Both versions take turns so often. The number is odd, so that one round is the median. */
 const ROUNDS = 5;
 
@@ -19,7 +17,7 @@ export async function benchRelease(): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), "quorate-release-"));
   try {
     print(`\nInstalling ${RELEASE}, and running its gate once`);
-    if (!install(folder)) return false;
+    if (!installRelease(folder)) return false;
     await warmUp();
     const jobs = jobsIn(await timeCheck([], folder));
     print(`\nThe gate, with the ${jobs.length} models and mutants that it had then`);
@@ -36,22 +34,6 @@ export async function benchRelease(): Promise<boolean> {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
-}
-
-/** @returns whether it has worked */
-function install(folder: string): boolean {
-  const commands = [
-    ["git", "clone", "--quiet", "--no-checkout", ROOT, "."],
-    ["git", "checkout", "--quiet", RELEASE],
-    ["npm", "ci"],
-  ] as const;
-  return commands.every(([program, ...words]) => {
-    const { status, stderr: reason, error } = spawnSync(program, words, { cwd: folder, encoding: "utf8" });
-    if (status === 0) return true;
-    const needs = `It needs a clone whose history has ${RELEASE}, and npm's registry.`;
-    stderr.write(`bench: \`${program} ${words.join(" ")}\` has failed. ${needs}\n${error?.message ?? reason}\n`);
-    return false;
-  });
 }
 
 /** Prints a row for each round, and the median ratios. @returns the last round */
