@@ -1,4 +1,4 @@
-/** When V8 compiles a member's functions for speed. */
+/** When and how V8 compiles a member's functions for speed. */
 
 import { setFlag } from "./v8-flags.ts";
 
@@ -13,25 +13,32 @@ const START_BYTES = 500_000;
  * ten seconds of full load.
  */
 const SERVING_BYTES = 30_000;
+/**
+ * How much code of other functions V8 copies into one. With less it compiles faster, and a member runs no slower. This setting may
+ * change while V8 compiles, unlike `--max-inlined-bytecode-size`, which would end the process.
+ */
+const INLINED = "--max-inlined-bytecode-size-cumulative";
+const INLINED_BYTES = { usual: 920, serving: 300 };
 
 /**
  * Lets V8 compile few functions for speed, until `startCompilingLittle` has ended. By default this takes a fifth of a start's processor
- * time, in other threads, and most of these functions do little afterwards. A value that the user has set is left alone. Returns
- * whether the setting was changed.
+ * time, in other threads, and most of these functions do little afterwards. If the user has chosen one of these settings, all are
+ * left alone. Returns whether one was changed.
  */
 export function compileLittle(): boolean {
   const words = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv];
-  if (!HAS_BUDGET || words.some((word) => /interrupt[-_]budget/.test(word))) return false;
+  if (!HAS_BUDGET || words.some((word) => /interrupt[-_]budget|size[-_]cumulative/.test(word))) return false;
   setFlag(`${BUDGET}=${START_BYTES}`, USUAL);
   return true;
 }
 
-/** Runs a member's start with `compileLittle`. From its end on, V8 compiles functions early. */
+/** Runs a member's start with `compileLittle`. From its end on, V8 compiles functions early, and with less effort. */
 export async function startCompilingLittle<T>(start: () => Promise<T>): Promise<T> {
   if (!compileLittle()) return await start();
   try {
     return await start();
   } finally {
     setFlag(`${BUDGET}=${SERVING_BYTES}`, USUAL);
+    setFlag(`${INLINED}=${INLINED_BYTES.serving}`, `${INLINED}=${INLINED_BYTES.usual}`);
   }
 }
