@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { cachedDataVersionTag, setFlagsFromString } from "node:v8";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { startCompilingLittle } from "./compiler.ts";
 import { withUsualFlags } from "./v8-flags.ts";
 
@@ -19,7 +19,31 @@ function tagWith(flags: readonly string[]): number {
   return cachedDataVersionTag();
 }
 
+/** Until the test ends, this process seems to have been started with these flags. */
+function startedWith(flags: string[]): void {
+  const { execArgv } = process;
+  process.execArgv = flags;
+  onTestFinished(() => {
+    process.execArgv = execArgv;
+    tagWith(execArgv.filter((flag) => flag.includes("inlined")));
+  });
+}
+
+test.runIf(isNode20).each([
+  ["--interrupt-budget=1000", []],
+  ["--max_inlined_bytecode_size_cumulative=50", ["--interrupt-budget=30000"]],
+])("the user's %s stays", async (flag, ours) => {
+  startedWith([flag]);
+  const expected = tagWith([flag, ...ours]);
+  tagWith([flag]);
+
+  await startCompilingLittle(() => Promise.resolve());
+
+  expect(cachedDataVersionTag()).toBe(expected);
+});
+
 test.runIf(isNode20)("a start has its own settings, and others count afterwards, also if it fails", async () => {
+  startedWith([]);
   const starting = tagWith(["--interrupt-budget=500000"]);
   const serving = tagWith(["--interrupt-budget=30000", "--max-inlined-bytecode-size-cumulative=300"]);
   const usual = tagWith([]);

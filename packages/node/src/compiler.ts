@@ -1,6 +1,6 @@
 /** When and how V8 compiles a member's functions for speed. */
 
-import { setFlag } from "./v8-flags.ts";
+import { isSetByUser, setFlag } from "./v8-flags.ts";
 
 /** The V8 of Node 20. Later ones decide in another way, and have no such setting. */
 const HAS_BUDGET: boolean = process.versions.v8.startsWith("11.3.");
@@ -22,12 +22,11 @@ const INLINED_BYTES = { usual: 920, serving: 300 };
 
 /**
  * Lets V8 compile few functions for speed, until `startCompilingLittle` has ended. By default this takes a fifth of a start's processor
- * time, in other threads, and most of these functions do little afterwards. If the user has chosen one of these settings, all are
- * left alone. Returns whether one was changed.
+ * time, in other threads, and most of these functions do little afterwards. A value that the user has set is left alone. Returns
+ * whether the setting was changed.
  */
 export function compileLittle(): boolean {
-  const words = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv];
-  if (!HAS_BUDGET || words.some((word) => /interrupt[-_]budget|size[-_]cumulative/.test(word))) return false;
+  if (!HAS_BUDGET || isSetByUser(/interrupt[-_]budget/)) return false;
   setFlag(`${BUDGET}=${START_BYTES}`, USUAL);
   return true;
 }
@@ -39,6 +38,7 @@ export async function startCompilingLittle<T>(start: () => Promise<T>): Promise<
     return await start();
   } finally {
     setFlag(`${BUDGET}=${SERVING_BYTES}`, USUAL);
-    setFlag(`${INLINED}=${INLINED_BYTES.serving}`, `${INLINED}=${INLINED_BYTES.usual}`);
+    if (!isSetByUser(/size[-_]cumulative/))
+      setFlag(`${INLINED}=${INLINED_BYTES.serving}`, `${INLINED}=${INLINED_BYTES.usual}`);
   }
 }

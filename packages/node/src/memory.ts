@@ -4,7 +4,7 @@ import { PerformanceObserver } from "node:perf_hooks";
 import { getHeapSpaceStatistics, getHeapStatistics } from "node:v8";
 import { onFullCollection } from "./full-collections.ts";
 import { usableHeapBytes } from "./heap-limit.ts";
-import { setFlag } from "./v8-flags.ts";
+import { isSetByUser, setFlag } from "./v8-flags.ts";
 
 const MEBIBYTE = 1024 * 1024;
 
@@ -76,7 +76,7 @@ export function letNewSpaceGrow(): void {
 }
 
 function isNewSpaceSetByUser(): boolean {
-  return [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].some((word) => /semi[-_]space/.test(word));
+  return isSetByUser(/semi[-_]space/);
 }
 
 function setSpaceGrowth(factor: number): void {

@@ -5,6 +5,11 @@ import { setFlagsFromString } from "node:v8";
 /** The settings that do not have their usual values. */
 const changed = new Map<string, { readonly flag: string; readonly usual: string }>();
 
+/** Whether Node's command line or `NODE_OPTIONS` has a setting with such a name. */
+export function isSetByUser(name: RegExp): boolean {
+  return [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].some((word) => name.test(word));
+}
+
 /** Changes a setting. `flag` and `usual` are words of Node's command line, such as `--heap-growing-percent=50`. */
 export function setFlag(flag: string, usual: string): void {
   setFlagsFromString(flag);
