@@ -30,7 +30,7 @@ function startedWith(flags: string[]): void {
 }
 
 test.runIf(isNode20).each([
-  ["--interrupt-budget=1000", []],
+  ["--interrupt-budget=1000", ["--max-inlined-bytecode-size-cumulative=300"]],
   ["--max_inlined_bytecode_size_cumulative=50", ["--interrupt-budget=30000"]],
 ])("the user's %s stays", async (flag, ours) => {
   startedWith([flag]);

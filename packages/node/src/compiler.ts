@@ -33,12 +33,12 @@ export function compileLittle(): boolean {
 
 /** Runs a member's start with `compileLittle`. From its end on, V8 compiles functions early, and with less effort. */
 export async function startCompilingLittle<T>(start: () => Promise<T>): Promise<T> {
-  if (!compileLittle()) return await start();
+  const setsBudget = compileLittle();
   try {
     return await start();
   } finally {
-    setFlag(`${BUDGET}=${SERVING_BYTES}`, USUAL);
-    if (!isSetByUser(/size[-_]cumulative/))
+    if (setsBudget) setFlag(`${BUDGET}=${SERVING_BYTES}`, USUAL);
+    if (HAS_BUDGET && !isSetByUser(/size[-_]cumulative/))
       setFlag(`${INLINED}=${INLINED_BYTES.serving}`, `${INLINED}=${INLINED_BYTES.usual}`);
   }
 }
