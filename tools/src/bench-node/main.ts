@@ -16,9 +16,8 @@ import { jobsWith, runJobs } from "./jobs.ts";
 import { misfitIn } from "./modes.ts";
 import { say } from "./progress.ts";
 import { benchProtocols, tableOf } from "./protocols.ts";
-import { ETCD, firstRelease, QUORATE } from "./rivals.ts";
-import type { Rival } from "./rivals.ts";
-import { Servers } from "./servers.ts";
+import { measureBoth, rivalFor } from "./rivals.ts";
+import type { Round } from "./rivals.ts";
 import type { Kind } from "./servers.ts";
 
 const USAGE = `Usage: npm run bench:node -- [options]
@@ -162,31 +161,7 @@ const figures: readonly Figure[] = [
 ].filter(({ name }) => name.includes(values.only));
 if (figures.length === 0) fail(`No figure has "${values.only}" in its name.`);
 
-type Result = { readonly value: number; readonly detail: string };
-type Round = { readonly quorate: Result; readonly other: Result };
-
-const rival = (values.release ? firstRelease() : ETCD) ?? process.exit(1);
-
-async function measure(figure: Figure, { name, kind, shape }: Rival, round: number): Promise<Result> {
-  // Each figure gets new servers, so that earlier ones don't affect it.
-  say(`${figure.name}: ${name}${rounds === 1 ? "" : `, round ${round + 1} of ${rounds}`}`);
-  const servers = await Servers.start(kind, folderOf(kind), { ...figure.shape, ...shape });
-  try {
-    return await figure.measure(servers);
-  } finally {
-    await servers.close();
-  }
-}
-
-/** The order alternates, so that a machine that becomes slower or faster during the run favours neither. */
-async function measureBoth(figure: Figure, round: number): Promise<Round> {
-  if (round % 2 === 0) {
-    const quorate = await measure(figure, QUORATE, round);
-    return { quorate, other: await measure(figure, rival, round) };
-  }
-  const other = await measure(figure, rival, round);
-  return { other, quorate: await measure(figure, QUORATE, round) };
-}
+const rival = rivalFor(values) ?? process.exit(1);
 
 const ratioOf = ({ quorate, other }: Round): number => quorate.value / other.value;
 
@@ -196,7 +171,7 @@ const print = (line: string): void => {
 print(`${"".padEnd(46)}${"quorate".padStart(12)}${rival.name.padStart(12)}   ratio`);
 for (const figure of figures) {
   const all: Round[] = [];
-  for (let round = 0; round < rounds; round++) all.push(await measureBoth(figure, round));
+  for (let round = 0; round < rounds; round++) all.push(await measureBoth(figure, rival, { round, rounds }, folderOf));
   all.sort((a, b) => ratioOf(a) - ratioOf(b));
   const [lowest, median, highest] = [all.at(0), all.at(Math.floor(all.length / 2)), all.at(-1)];
   if (lowest === undefined || median === undefined || highest === undefined) continue;
