@@ -53,15 +53,16 @@ export function flow<E extends EpochEntry, M, S extends LogSnapshot>(
       // The entry was compacted since. All logs agree at 0, so any answer shows that the follower can be reached.
       return { progress: progress.after < log.before ? asProbe(progress, 0) : progress, messages };
     case "stream": {
-      let { sent } = progress;
+      const added: number[] = [];
       let last = lastSent(progress);
       if (last < log.before) return flow(outbox, snapshotFor(held, progress));
-      while (last < lastIndex(log) && sent.length < limits.inflightMax) {
+      while (last < lastIndex(log) && progress.sent.length + added.length < limits.inflightMax) {
         const entries = batch(limits, log, last + 1);
         messages.push(entriesAfter(outbox, last, entries));
         last += entries.length;
-        sent = [...sent, last];
+        added.push(last);
       }
+      const sent = added.length === 0 ? progress.sent : [...progress.sent, ...added];
       return { progress: { ...progress, sent }, messages };
     }
     case "snapshot": {

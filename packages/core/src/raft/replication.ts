@@ -133,14 +133,16 @@ function sendNext(config: RaftConfig, state: RaftState, leader: Leader, progress
     case "replicate": {
       if (progress.next - 1 < log.before) return sendChunk(config, state, progress);
       const inflightMax = progress.isOneAtATime ? 1 : config.inflightMax;
-      let { next, inflight } = progress;
+      let { next } = progress;
+      const added: Index[] = [];
       const messages: Send<Raft>[] = [];
-      while (next <= lastIndex(log) && inflight.length < inflightMax) {
+      while (next <= lastIndex(log) && progress.inflight.length + added.length < inflightMax) {
         const entries = batch(config, log, next);
         messages.push(appendEntries(config, state, leader, node, next - 1, entries));
         next += entries.length;
-        inflight = [...inflight, next - 1];
+        added.push(next - 1);
       }
+      const inflight = added.length === 0 ? progress.inflight : [...progress.inflight, ...added];
       return { progress: { ...progress, next, inflight }, messages };
     }
   }

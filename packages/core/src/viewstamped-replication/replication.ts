@@ -57,16 +57,18 @@ function flow(config: Config, state: VrState, progress: Progress): Sending {
   const { log } = state.durable;
   const { commitNumber } = state.volatile;
   const messages: Send<ViewstampedReplication>[] = [];
-  let { inflight } = progress;
+  const room = config.inflightMax - progress.inflight.length;
+  const added: number[] = [];
   let sent = Math.max(progress.sent, log.before);
-  while (progress.parts?.phase !== "more" && sent < lastIndex(log) && inflight.length < config.inflightMax) {
+  while (progress.parts?.phase !== "more" && sent < lastIndex(log) && added.length < room) {
     const commands = batch(config, log, sent + 1).flatMap((entry) => (entry.type === "command" ? [entry.command] : []));
     // The last operation of an epoch is not a command, so the backups ask for it.
     if (commands.length === 0) break;
     messages.push(send(config, state, progress.node, { type: "prepare", after: sent, commands, commitNumber }, "now"));
     sent += commands.length;
-    inflight = [...inflight, sent];
+    added.push(sent);
   }
+  const inflight = added.length === 0 ? progress.inflight : [...progress.inflight, ...added];
   return { progress: { ...progress, sent, inflight }, messages };
 }
 
