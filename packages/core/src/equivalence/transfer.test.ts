@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { HEARTBEAT, a, alive, b, c, compact, configOf, decided, from } from "../conformance/rounds-scenario.ts";
-import { messagesOf, rounds } from "../conformance/rounds-scenario.ts";
+import { after, messagesOf, rounds, started } from "../conformance/rounds-scenario.ts";
 import type { Told } from "../conformance/rounds-scenario.ts";
 import { nodeId } from "../protocol.ts";
 import type { Input, NodeId } from "../protocol.ts";
@@ -67,6 +67,26 @@ describe("the node that answers", () => {
     const take = node(a, ...SIX_ROUNDS, compact(5, ..."pqrstu".split("")));
     expect([0, 1, 2, 5, 6].map((count) => take(having(count)))).toEqual(["p", "qrs", "t", "u", ""].map(chunks));
     expect(take(LOSS)).toEqual(chunks("u"));
+  });
+
+  test("does not read all later rounds for an answer that is limited by its size", () => {
+    const decisions = Array.from({ length: 1_000 }, (_, at) => decided(at + 1, messagesOf(a, at + 1, "x")));
+    // The heartbeat moves the decisions to the durable log.
+    const { durable, volatile } = after(started(a), a, ...decisions, HEARTBEAT).state;
+    let reads = 0;
+    const counting: ProxyHandler<object> = {
+      get(target, field): unknown {
+        reads++;
+        const value: unknown = Reflect.get(target, field);
+        return typeof value === "object" && value !== null ? new Proxy(value, counting) : value;
+      },
+    };
+    const log = new Proxy<typeof durable.log>(durable.log, counting);
+    const config = { ...configOf(a), messagesPerRoundMax: Number.MAX_SAFE_INTEGER, bytesPerRoundMax: 80 };
+    const { effects } = rounds.step(config, { durable: { ...durable, log }, volatile }, inRound(1));
+    expect(reads).toBeGreaterThan(0);
+    expect(reads).toBeLessThan(decisions.length / 2);
+    expect(effects).toMatchObject([{ to: b, message: { type: "decisions", round: 1, next: 2 } }]);
   });
 
   describe.for([
