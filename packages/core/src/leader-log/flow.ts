@@ -14,7 +14,10 @@ export type FlowOptions = {
    * log may contain entries of any size, even if new commands are limited.
    */
   readonly bytesPerMessageMax?: number | null;
-  /** The maximal number of unanswered messages with entries for each follower. Default: 64. */
+  /**
+   * The maximal number of unanswered messages with entries for each follower. Default: 64. A step that sends such messages or takes
+   * an answer copies the list of unanswered ones, so with many thousands of them the total time is quadratic in their number.
+   */
   readonly inflightMax?: number;
   /**
    * The maximal number of unanswered chunks of a snapshot for each follower. Default: 1. With more, links should keep the order
