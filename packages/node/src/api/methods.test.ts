@@ -24,3 +24,32 @@ test("long requests that wait have a limit together, which keeps no short one ou
   expect(await read(10_000, true)).toBe("ok");
   expect(served.faults).toEqual([]);
 });
+
+test("transactions with many operations count by these, also if they are short", async () => {
+  const served = await serve({ longRequestBytes: 100_000 });
+  const client = new ApiClient(served.address);
+  onTestFinished(async () => {
+    client.close();
+    await served.close();
+  });
+  const waiting: (() => void)[] = [];
+  const linearize = vi.spyOn(served.backend, "linearize");
+  linearize.mockImplementation(() => new Promise((resolve) => void waiting.push(resolve)));
+  const key = Buffer.from("k");
+  const ranges = (length: number) => Array.from({ length }, () => ({ request_range: { key } }));
+  const txn = (request: object) => client.call("KV", "Txn", request).then(() => "ok", String);
+
+  const reads = [txn({ success: ranges(128) }), txn({ success: ranges(64) }), txn({ success: ranges(15) })];
+  await expect.poll(() => waiting.length).toBe(reads.length);
+  linearize.mockResolvedValue();
+  expect(await txn({ success: ranges(16) })).toBe("Error: RESOURCE_EXHAUSTED etcdserver: too many requests");
+
+  for (const resume of waiting) resume();
+  expect(await Promise.all(reads)).toEqual(["ok", "ok", "ok"]);
+  // It would have no room even alone. Conditions and both branches count.
+  const inner = { compare: Array.from({ length: 70 }, () => ({ key })), success: ranges(70), failure: ranges(70) };
+  expect(await txn({ failure: [{ request_txn: inner }] })).toBe(
+    "Error: INVALID_ARGUMENT etcdserver: too many operations in txn request",
+  );
+  expect(served.faults).toEqual([]);
+});

@@ -10,7 +10,7 @@ import type { Answer, CallContext, Method, ServerStream, StreamHandler, UnaryCon
 /** Smaller answers can wait for their clients in any number. */
 const LARGE_BYTES = 256 * 1024;
 
-/** Shorter requests can run in any number, so that long ones never keep them out. */
+/** Requests that take less memory can run in any number, so that long ones never keep them out. */
 const LONG_REQUEST_BYTES = 4 * 1024;
 
 export type NamedMethod = readonly [path: string, method: Method];
@@ -30,24 +30,29 @@ export class Encoded {
 /** A handler receives the request, its size in bytes, and the metadata of the call. */
 type Handle<Request, Response> = (request: Request, size: number, context: UnaryContext) => Promise<Response | Encoded>;
 
+type MemoryOf = (request: Uint8Array) => number;
+
 /** Whether the client wants an error instead of waiting while there is no leader. */
 export function requiresLeader(context: CallContext): boolean {
   return context.metadata("hasleader") === "true";
 }
 
+/** @param memoryOf the memory that a request takes while it runs, by default its length */
 export function unary<Request extends object, Response extends object>(
   member: ApiMember,
   { package: of = "etcdserverpb", service, method }: Name,
   handle: Handle<Request, Response>,
+  memoryOf?: MemoryOf,
 ): NamedMethod {
   const { decode, encode } = codecOf<Request, Response>(`${of}.${service}`, method);
   const path = `/${of}.${service}/${method}`;
   const call = async (bytes: Uint8Array, context: UnaryContext): Promise<Answer> => {
     try {
       if (requiresLeader(context) && member.backend.leader === null) fail(MEMBER_FAULTS.noLeader);
-      const response = await (bytes.length < LONG_REQUEST_BYTES
+      const memory = memoryOf?.(bytes) ?? bytes.length;
+      const response = await (memory < LONG_REQUEST_BYTES
         ? handle(decode(bytes), bytes.length, context)
-        : member.longRequests.during(bytes.length, () => handle(decode(bytes), bytes.length, context)));
+        : member.longRequests.during(memory, () => handle(decode(bytes), bytes.length, context)));
       return limited(member, path, response instanceof Encoded ? response.answer : encode(response));
     } catch (error) {
       throw reported(member, path, error);
@@ -84,11 +89,13 @@ export function voterUnary<Request extends object, Response extends object>(
   member: ApiMember,
   name: Name,
   handle: Handle<Request, Response>,
+  memoryOf?: MemoryOf,
 ): NamedMethod {
-  return unary<Request, Response>(member, name, (request, size, context) => {
+  const atVoter: Handle<Request, Response> = (request, size, context) => {
     demandVoter(member);
     return handle(request, size, context);
-  });
+  };
+  return unary(member, name, atVoter, memoryOf);
 }
 
 /** A stream's handler. It receives decoded requests, and encodes its own responses. */

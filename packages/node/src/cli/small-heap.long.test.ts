@@ -83,3 +83,17 @@ test("a transaction reads more single keys than fit into the heap", async () => 
   const answer = await client.call("KV", "Txn", { success: keys.map((key) => ({ request_range: { key } })) });
   expect(answer).toHaveProperty("responses.127.response_range.kvs.0.value.length", long.length);
 });
+
+test("a request within the default limits has more parts than fit into the heap", async () => {
+  const url = await started("parts");
+  const client = new ApiClient(new URL(url).host);
+  onTestFinished(() => client.close());
+  const key = Buffer.from("k");
+  let op: object = { request_delete_range: { key } };
+  for (let depth = 0; depth < 4; depth++) op = { request_txn: { success: Array.from({ length: 20 }, () => op) } };
+  await expect(client.call("KV", "Txn", { success: [op] })).rejects.toThrow("too many operations in txn request");
+
+  const body = JSON.stringify({ compare: Array.from({ length: 1_300_000 }, () => ({})) });
+  expect(await (await fetch(`${url}/v3/kv/txn`, { method: "POST", body })).text()).toContain("request is too large");
+  expect(await client.call("KV", "Put", { key })).toHaveProperty("header");
+});

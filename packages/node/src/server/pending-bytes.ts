@@ -2,17 +2,17 @@ import { MemberError } from "./backend.ts";
 
 /** Limits the size of all requests that wait for the same kind of work. */
 export class PendingBytes {
-  readonly #bytesMax: number;
+  readonly bytesMax: number;
   #bytes = 0;
 
   /** @param bytesMax for all together, unless there is only one */
   constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+    this.bytesMax = bytesMax;
   }
 
   /** Counts `bytes` until `work` has ended. @throws MemberError (by rejection) `tooManyRequests`, or the error of `work` */
   async during<T>(bytes: number, work: () => Promise<T>): Promise<T> {
-    if (this.#bytes > 0 && this.#bytes + bytes > this.#bytesMax) throw new MemberError("tooManyRequests");
+    if (this.#bytes > 0 && this.#bytes + bytes > this.bytesMax) throw new MemberError("tooManyRequests");
     this.#bytes += bytes;
     try {
       return await work();

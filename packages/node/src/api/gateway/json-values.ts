@@ -1,14 +1,19 @@
+import { memoryShares } from "../../memory.ts";
 import { NESTING_MAX } from "../codec.ts";
+import { REQUEST_ERRORS, fail } from "../errors.ts";
 import { CODE, StatusError } from "../status.ts";
 import type { Status } from "../status.ts";
 import type { PartialRequest } from "../transport/partial-request.ts";
 
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
+const COMMA = 0x2c;
 const OPENING = new Set([0x7b, 0x5b]);
 const CLOSING = new Set([0x7d, 0x5d]);
 /** A list of messages adds a bracket to that of each message. The functions that read and show deeper JSON would exhaust the stack. */
 const DEPTH_MAX = 2 * NESTING_MAX;
+/** A comma or an opening bracket stands for about 256 bytes of memory while an object is converted. */
+const MARKS_MAX = memoryShares().pendingBytes / 256;
 /** The buffer of an incomplete object grows by this factor. Its length is not known, and unused bytes take room too. */
 const GROWTH = 1.5;
 
@@ -21,6 +26,8 @@ export class JsonValues {
   #depth = 0;
   #isInString = false;
   #isEscaped = false;
+  /** The number of commas and opening brackets in the next object. */
+  #marks = 0;
 
   /** A value may have at most `maxBytes`. */
   constructor(maxBytes: number, partial: PartialRequest) {
@@ -58,6 +65,7 @@ export class JsonValues {
   rest(): string {
     const text = this.#partial.bytes.toString().trim();
     this.#partial.clear();
+    this.#marks = 0;
     return text;
   }
 
@@ -70,7 +78,9 @@ export class JsonValues {
       return false;
     }
     if (byte === QUOTE) this.#isInString = true;
+    else if (byte === COMMA) this.#countMark();
     else if (OPENING.has(byte)) {
+      this.#countMark();
       this.#depth += 1;
       if (this.#depth > DEPTH_MAX) {
         throw new StatusError({
@@ -83,6 +93,11 @@ export class JsonValues {
       return this.#depth === 0;
     }
     return false;
+  }
+
+  #countMark(): void {
+    this.#marks += 1;
+    if (this.#marks > MARKS_MAX) fail(REQUEST_ERRORS.tooLarge);
   }
 
   #add(piece: Buffer): void {

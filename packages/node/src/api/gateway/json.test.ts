@@ -2,6 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test, vi } from "vitest";
+import { memoryShares } from "../../memory.ts";
 import { encoder } from "../codec.ts";
 import { filled, methods } from "../testing/definitions.ts";
 import { unlimitedRequest } from "../testing/unlimited.ts";
@@ -92,6 +93,14 @@ test("so are brackets without end", () => {
   expect(() => new JsonValues(1_000_000, unlimitedRequest()).push(Buffer.from(`{"limit":${"[".repeat(900)}`))).toThrow(
     "brackets",
   );
+});
+
+test("an object with too many values for the memory is refused, and each of a stream counts by itself", () => {
+  const values = new JsonValues(2 ** 30, unlimitedRequest());
+  const withList = (share: number) =>
+    Buffer.from(`{"a":[${"0,".repeat((share * memoryShares().pendingBytes) / 256)}0]}`);
+  for (let round = 0; round < 2; round++) expect(values.push(withList(0.6)).length).toBe(1);
+  expect(() => values.push(withList(1.1))).toThrow("request is too large");
 });
 
 test("a long answer is the same in pieces, however its bytes arrive", () => {

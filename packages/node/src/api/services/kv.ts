@@ -15,6 +15,7 @@ import { readRange } from "../ranges.ts";
 import { inOwnTurns, responseTo } from "../result-parts.ts";
 import { sessionOf, through } from "../sessions.ts";
 import { readTxn } from "../transactions.ts";
+import { memoryOfTxn } from "../txn-memory.ts";
 import { checkPut, checkRange, checkTxn } from "../validate.ts";
 
 const service = "KV";
@@ -52,18 +53,23 @@ export function kvMethods(member: ApiMember): readonly NamedMethod[] {
       },
     ),
 
-    voterUnary<TxnRequest, TxnResponse>(member, { service, method: "Txn" }, async (request, size, context) => {
-      const op = txnOpOf(request);
-      checkTxn(op, member.limits.maxTxnOps);
-      if (isReadOnly(op)) {
-        // It needs no agreement. It is a read, and linearizable unless all its reads are serializable.
-        if (!isSerializable(request)) await backend.linearize();
-        return await readTxn(member, op, context);
-      }
-      const { value, revision } = await member.propose(through(sessionOf(context), op), size);
-      const [result, header] = [resultOf(value, "txn"), member.header(revision)];
-      return await responseTo(result, header, () => txnResponse(result, header), inOwnTurns);
-    }),
+    voterUnary<TxnRequest, TxnResponse>(
+      member,
+      { service, method: "Txn" },
+      async (request, size, context) => {
+        const op = txnOpOf(request);
+        checkTxn(op, member.limits.maxTxnOps);
+        if (isReadOnly(op)) {
+          // It needs no agreement. It is a read, and linearizable unless all its reads are serializable.
+          if (!isSerializable(request)) await backend.linearize();
+          return await readTxn(member, op, context);
+        }
+        const { value, revision } = await member.propose(through(sessionOf(context), op), size);
+        const [result, header] = [resultOf(value, "txn"), member.header(revision)];
+        return await responseTo(result, header, () => txnResponse(result, header), inOwnTurns);
+      },
+      (request) => memoryOfTxn(request, member.longRequests.bytesMax),
+    ),
 
     voterUnary<CompactionRequest, HeaderResponse>(
       member,
