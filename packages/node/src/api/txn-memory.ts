@@ -15,8 +15,8 @@ const PART_BYTES = 512;
 /** With so many parts, a transaction is carried out and answered in several turns. Each part then has a result and its encoding too. */
 const [MANY_PARTS, ANSWERED_PART_BYTES] = [500, 2560];
 
-/** The fields `compare`, `success` and `failure` of `TxnRequest`, and `request_txn` of `RequestOp`. */
-const [COMPARE, SUCCESS, FAILURE, REQUEST_TXN] = [1, 2, 3, 4];
+/** The first and last field of `TxnRequest`, and the last one of `RequestOp`. */
+const [COMPARE, FAILURE, REQUEST_TXN] = [1, 3, 4];
 
 /**
  * The approximate memory for an encoded `TxnRequest`. It is not decoded, since that can already take too much.
@@ -45,10 +45,15 @@ function partsIn(request: Uint8Array): number {
       }
       const tag = reader.uint32();
       const [field, isInTxn] = [tag >>> 3, ends.length % 2 === 1];
-      const isOp = isInTxn && (field === SUCCESS || field === FAILURE);
-      if (isOp || (isInTxn && field === COMPARE)) parts += 1;
-      if (isOp || (!isInTxn && field === REQUEST_TXN)) ends.push(reader.uint32() + reader.pos);
-      else reader.skipType(tag & 7);
+      if (field < 1 || field > (isInTxn ? FAILURE : REQUEST_TXN)) {
+        reader.skipType(tag & 7);
+        continue;
+      }
+      // The decoder reads a message in each of these fields, whatever wire type the tag names.
+      const length = reader.uint32();
+      if (isInTxn) parts += 1;
+      if (isInTxn ? field !== COMPARE : field === REQUEST_TXN) ends.push(reader.pos + length);
+      else reader.skip(length);
     }
     return parts;
   } catch {
