@@ -106,13 +106,13 @@ export async function run(
   const { system, ...first } = await firstSearch(subject, opened, begun);
   const result = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
     const now = performance.now();
-    // A search that was loaded has had its time from then on.
-    const spent = limits.checkpoint === undefined ? now - started : 0;
+    const left = (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - (now - started);
     const own = {
       ...bounds,
       isBrief: true,
       noticesMissingFields: false,
-      millisecondsMax: (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - spent,
+      // This search is not saved, so each later run would be stopped in it again.
+      millisecondsMax: limits.checkpoint === undefined ? left : Number.POSITIVE_INFINITY,
     };
     const call = { started: now, limits: own, onProgress: () => {}, signal };
     return (await search(variant, open(variant, limits.seed, false), call)).result;

@@ -43,3 +43,19 @@ test("a property that has read the messages before a checkpoint is not judged ag
   for (const depthMax of [2, 3]) expect((await run(subject, { checkpoint, depthMax })).limit).toBe("max-depth");
   expect(await run(subject, { checkpoint })).toMatchObject({ verdict, properties });
 });
+
+test("runs with little time come to an end, although the second search is not saved", async () => {
+  const subject = cluster<Work, Record<never, never>>({
+    nodes: Object.fromEntries([boss, worker].map((id) => [id, { protocol, config: id }])),
+    clients: { client: { to: [boss], requests: [{ type: "go" }] } },
+    quiescent: { begins: (s) => s.node(worker).state?.volatile !== "new" },
+  });
+  const folder = mkdtempSync(join(tmpdir(), "quorate-kept-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const limits = { checkpoint: { file: join(folder, "search"), identity: {} }, millisecondsMax: 0 };
+  const { distinct, properties } = await run(subject);
+  let last = await run(subject, limits);
+  // Each run expands at least one state.
+  for (let runs = 0; last.limit !== null && runs < distinct; runs++) last = await run(subject, limits);
+  expect(last).toMatchObject({ verdict: "holds", limit: null, distinct, properties });
+});
