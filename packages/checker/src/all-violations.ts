@@ -1,5 +1,6 @@
 /** Finds all violated properties of a spec, each with its shortest counterexample. */
 
+import { UserError } from "./exit.ts";
 import { keyOf, optionOf } from "./properties.ts";
 import type { PropertyResult, RunResult } from "./run.ts";
 import type { Spec } from "./spec.ts";
@@ -12,11 +13,13 @@ type Subject = ReturnType<Spec["build"]>;
  *
  * @param explore runs a spec once
  * @param expected a property whose violation is a success, and so must not hide a failure
+ * @param onError gets the user's error of a later search, which is otherwise thrown. The result is then that of the earlier ones
  */
 export async function findAllViolations(
   spec: Spec,
   explore: (spec: Spec) => Promise<RunResult>,
   expected?: string,
+  onError?: (error: UserError) => void,
 ): Promise<RunResult> {
   const violated: PropertyResult[] = [];
   // A later search has less time, and may end before it gets there again.
@@ -25,8 +28,16 @@ export async function findAllViolations(
   const warnings: string[] = [];
   const faults: string[] = [];
   let seconds = 0;
+  let soFar: RunResult | null = null;
   for (;;) {
-    const result = await explore(violated.length === 0 ? spec : without(spec, violated));
+    let result: RunResult;
+    try {
+      result = await explore(violated.length === 0 ? spec : without(spec, violated));
+    } catch (error) {
+      if (soFar === null || onError === undefined || !(error instanceof UserError)) throw error;
+      onError(error);
+      return soFar;
+    }
     seconds += result.seconds;
     const found = result.properties.filter(({ verdict }) => verdict === "violated");
     const isLast =
@@ -34,13 +45,6 @@ export async function findAllViolations(
       result.limit !== null ||
       result.failure !== null ||
       !result.properties.some(({ verdict }) => verdict === "unknown");
-    if (!isLast) {
-      for (const property of found) violated.push(property);
-      for (const own of result.properties) if (own.verdict === "reached") reached.set(keyOf(own), own);
-      for (const warning of result.oddOptions ?? []) if (isAboutAny(warning, found)) warnings.push(warning);
-      for (const fault of result.fileFaults ?? []) faults.push(fault);
-      continue;
-    }
     const others = result.properties
       .filter((property) => !violated.some((other) => keyOf(property) === keyOf(other)))
       .map((property) => (property.verdict === "unknown" ? (reached.get(keyOf(property)) ?? property) : property));
@@ -48,7 +52,7 @@ export async function findAllViolations(
     const isDoubt = result.failure?.isOfSecondSearch === true && violated.some(({ name }) => name !== expected);
     const failure = isDoubt ? null : result.failure;
     const isViolated = violated.length > 0 && failure === null;
-    return {
+    soFar = {
       ...result,
       seconds,
       failure,
@@ -61,6 +65,11 @@ export async function findAllViolations(
         ...(violated.some(({ kind }) => kind === "quiescent") ? others.map(withAnyEnd) : others),
       ],
     };
+    if (isLast) return soFar;
+    for (const property of found) violated.push(property);
+    for (const own of result.properties) if (own.verdict === "reached") reached.set(keyOf(own), own);
+    for (const warning of result.oddOptions ?? []) if (isAboutAny(warning, found)) warnings.push(warning);
+    for (const fault of result.fileFaults ?? []) faults.push(fault);
   }
 }
 

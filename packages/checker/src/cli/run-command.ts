@@ -199,10 +199,13 @@ async function runOne(
     const left = { ...limits, millisecondsMax: Math.max(0, millisecondsMax - (performance.now() - started)) };
     return afterUncaught(runSpec(title, given, parameters, left, { onProgress, signal, engines }));
   };
+  const laterErrors: UserError[] = [];
+  const exploreAll = (): Promise<RunResult> =>
+    findAllViolations(spec, explore, expect?.property, (error) => laterErrors.push(error));
   const result =
     workers > 1
       ? await runTogether({ title, files, parameters, limits }, workers, onProgress, signal)
-      : await (options.continue === true ? findAllViolations(spec, explore, expect?.property) : explore(spec));
+      : await (options.continue === true ? exploreAll() : explore(spec));
   console.clearProgress();
   const outcome = judge(result, options.continue === true ? withoutCounts(expect) : expect);
   if (isInTable) reportModelLine(console, title, expect, result, outcome);
@@ -232,6 +235,9 @@ async function runOne(
   if (options.json === true) {
     printJson(resultJson(name, model, parameters, result, outcome, traces, pictures));
   }
+  const [later] = laterErrors;
+  if (later !== undefined)
+    throw new UserError(later.exitCode, `The search for further violations has failed. ${later.message}`);
   const { exitCode } = outcome;
   const verdict = {
     exitCode,

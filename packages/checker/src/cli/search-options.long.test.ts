@@ -80,3 +80,21 @@ test("with --continue, the counts of an expected violation are not compared", as
   workplace.write("specs/broken/manifest.json", JSON.stringify({ source: "this test", models }));
   expect(await resultOf("broken:only", "--continue")).toMatchObject({ distinct: 8, code: EXIT.ok });
 });
+
+test("with --continue, a violation is still reported if a later search can't be made", async () => {
+  workplace.write(
+    "misspelt.ts",
+    `import { cluster, spec } from "@quorate/checker";
+    const start = () => ({ state: { durable: null, volatile: 0 }, effects: [{ type: "setTimer", timer: "tick" }] });
+    const step = () => ({ state: { durable: null, volatile: 1 }, effects: [] });
+    const nodes = { a: { protocol: { name: "once", initial: () => null, start, step }, config: null } };
+    const clients = { client: { to: ["a"], requests: [{ type: "go" }] } };
+    const always = { idle: (s) => s.node("a").state.volatile === 0, other: () => true };
+    export default spec({ about: "One step.", build: () => cluster({ nodes, clients, always, timeouts: { tik: 1 } }) });`,
+  );
+  const { stdout, stderr, code } = await workplace.check("run", "misspelt.ts", "--continue");
+  expect(stdout).toContain("Property idle does not hold");
+  expect(stdout).toContain("Saved as traces/misspelt-custom-idle.itf.json");
+  expect(stderr).toMatch(/search for further violations has failed.*timeouts names tik/);
+  expect(code).toBe(EXIT.load);
+});
