@@ -53,13 +53,11 @@ export function readArrays<Head>(
     const length = Buffer.alloc(LENGTH_BYTES);
     readAll(opened, length, checksum);
     const beginningBytes = length.readDoubleLE();
-    if (!(beginningBytes > 0 && beginningBytes < fstatSync(opened).size)) throw new Error("it has another format");
+    const { size } = fstatSync(opened);
+    if (!(beginningBytes > 0 && beginningBytes < size)) throw new Error("it has another format");
     const beginning = Buffer.alloc(beginningBytes);
     readAll(opened, beginning, checksum);
-    const record = deserialize(beginning) as {
-      readonly head: unknown;
-      readonly kinds: readonly { readonly kind: Kind; readonly length: number }[];
-    };
+    const record = recordIn(beginning, size);
     const head = accept(record.head);
     const arrays = record.kinds.map((array) => {
       const numbers = new KINDS[array.kind](array.length);
@@ -74,6 +72,26 @@ export function readArrays<Head>(
   } finally {
     closeSync(opened);
   }
+}
+
+interface Beginning {
+  readonly head: unknown;
+  readonly kinds: readonly { readonly kind: Kind; readonly length: number }[];
+}
+
+/** The checksum comes too late for this part, which says how much memory the arrays need. */
+function recordIn(beginning: Buffer, fileBytes: number): Beginning {
+  let record: Beginning;
+  let sizes: readonly number[];
+  try {
+    record = deserialize(beginning) as Beginning;
+    sizes = record.kinds.map(({ kind, length }) => KINDS[kind].BYTES_PER_ELEMENT * length);
+  } catch (cause) {
+    throw new Error("it is damaged", { cause });
+  }
+  if (!sizes.every((bytes) => bytes >= 0)) throw new Error("it is damaged");
+  if (sizes.reduce((sum, bytes) => sum + bytes, 0) > fileBytes) throw new Error("it ends too early");
+  return record;
 }
 
 function bytesOf({ buffer, byteOffset, byteLength }: Numbers): Uint8Array {
