@@ -331,6 +331,15 @@ describe.each([
     expect(await client.stream("Watch", "Watch").ended()).toBe(refused);
   });
 
+  test("a member can't have very many urls, or a very long one", async () => {
+    const many = Array.from({ length: 101 }, (_, port) => `http://a:${port + 1}`);
+    for (const method of ["MemberAdd", "MemberUpdate"]) {
+      for (const peerURLs of [many, [`http://${"a".repeat(1_024)}:1`]]) {
+        await expect(client.call("Cluster", method, { peerURLs })).rejects.toThrow("given member URLs are invalid");
+      }
+    }
+  });
+
   test("urls of members are a scheme, a host and a port", async () => {
     for (const peerURLs of [[], ["127.0.0.1:1"], ["http://a"], ["http://a:1/x"], ["ftp://a:1"], ["http://u@a:1"]]) {
       await expect(client.call("Cluster", "MemberAdd", { peerURLs })).rejects.toThrow(

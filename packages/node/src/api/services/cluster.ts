@@ -13,6 +13,9 @@ import type { NamedMethod } from "../methods.ts";
 
 const service = "Cluster";
 
+/** Members compare each URL with all others while they do nothing else, and every list of members contains them. */
+const [URLS_MAX, URL_LENGTH_MAX] = [100, 1024];
+
 export function clusterMethods(member: ApiMember): readonly NamedMethod[] {
   const { backend } = member;
   return [
@@ -65,10 +68,11 @@ function response(member: ApiMember, result: MembershipResult): MembersResponse 
 
 /** Accepts URLs with a scheme, a host and a port only. */
 function checkUrls(urls: readonly string[]): void {
-  if (urls.length === 0 || !urls.every(isPeerUrl)) fail(REQUEST_ERRORS.badMemberUrls);
+  if (urls.length === 0 || urls.length > URLS_MAX || !urls.every(isPeerUrl)) fail(REQUEST_ERRORS.badMemberUrls);
 }
 
 function isPeerUrl(text: string): boolean {
+  if (text.length > URL_LENGTH_MAX) return false;
   // The class URL hides the default port of a scheme, and the parts that it removed.
   return /^https?:\/\/[^/?#@]+:\d+$/.test(text) && URL.canParse(text);
 }
