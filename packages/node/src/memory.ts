@@ -134,6 +134,8 @@ export type MemoryShares = {
   readonly catchUpBytes: number;
   /** The maximal size of the commands that clients wait for. Their long requests have the same limit, and so have incomplete ones. */
   readonly pendingBytes: number;
+  /** The maximal memory of all open calls of clients, without their long requests and answers. */
+  readonly callBytes: number;
 };
 
 /** About what a member without data needs, with the space for new objects. */
@@ -153,5 +155,6 @@ export function memoryShares(heapBytes: number = usableHeapBytes()): MemoryShare
     sessionBytes: heapBytes / 8,
     catchUpBytes: heapBytes / 8,
     pendingBytes: free / 3,
+    callBytes: free / 2,
   };
 }

@@ -37,6 +37,8 @@ export type ApiLimits = {
   readonly longRequestBytes?: number;
   /** The maximal memory of all long requests that have arrived in part, by default a share of the heap. */
   readonly arrivingBytes?: number;
+  /** The maximal memory of all open calls, by default a share of the heap. */
+  readonly callBytes?: number;
   /** How long a client may stop reading a snapshot or another long answer, or sending a long request, by default `UNREAD_MS`. */
   readonly unreadMs?: number;
   /** Whether a member may still run an earlier version, which has other limits for sessions. */

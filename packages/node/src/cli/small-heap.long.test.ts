@@ -1,8 +1,13 @@
 /** Requests that move more data than fits into a member's heap. Such a request would end the member again at each start. */
 
+import { connect } from "node:http2";
+import type { Settings } from "node:http2";
+import { setTimeout } from "node:timers/promises";
 import { Etcd3 } from "etcd3";
 import { afterAll, expect, onTestFinished, test } from "vitest";
+import { encoder } from "../api/codec.ts";
 import { ApiClient } from "../api/testing/client.ts";
+import { framed } from "../api/transport/frames.ts";
 import { served, words } from "./testing/member.ts";
 import { Workplace } from "./testing/workplace.ts";
 
@@ -97,3 +102,56 @@ test("a request within the default limits has more parts than fit into the heap"
   expect(await (await fetch(`${url}/v3/kv/txn`, { method: "POST", body })).text()).toContain("request is too large");
   expect(await client.call("KV", "Put", { key })).toHaveProperty("header");
 });
+
+const WATCH = "/etcdserverpb.Watch/Watch";
+
+/** Opens so many streams on one connection, and sends `body` in each. Their client reads nothing. */
+function openStreams(url: string, path: string, count: number, body: Buffer, settings: Settings = {}): void {
+  const connection = connect(url, { settings, maxSessionMemory: 1_000, peerMaxConcurrentStreams: count });
+  onTestFinished(() => connection.destroy());
+  connection.on("error", () => undefined);
+  const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+  for (let stream = 0; stream < count; stream++) {
+    connection
+      .request(headers)
+      .on("error", () => undefined)
+      .write(body);
+  }
+}
+
+test("many streams send more empty messages than fit into the heap one by one", async () => {
+  const url = await started("empty");
+  const client = new ApiClient(new URL(url).host);
+  onTestFinished(() => client.close());
+  openStreams(url, WATCH, 600, Buffer.alloc(5 * 13_000));
+  for (let put = 0; put < 100; put++) {
+    expect(await client.call("KV", "Put", { key: Buffer.from("k") })).toHaveProperty("header");
+    await setTimeout(50);
+  }
+});
+
+test("many watchers don't read more short events than fit into the heap one by one", async () => {
+  const url = await started("unread");
+  const client = new ApiClient(new URL(url).host);
+  onTestFinished(() => client.close());
+  const key = Buffer.from("k");
+  const create = encoder("etcdserverpb.WatchRequest")({ createRequest: { key } });
+  openStreams(url, WATCH, 1_000, framed(create), { initialWindowSize: 1 });
+  for (let put = 0; put < 2_500; put++) expect(await client.call("KV", "Put", { key })).toHaveProperty("header");
+});
+
+test.each(["/v3electionpb.Election/Observe", "/grpc.health.v1.Health/Watch"])(
+  "the names in many streams of %s are longer than the heap",
+  async (path) => {
+    const url = await started(path.split("/")[2] ?? "");
+    const client = new ApiClient(new URL(url).host);
+    onTestFinished(() => client.close());
+    // Both requests have their name in the first field.
+    const encode = encoder("v3electionpb.LeaderRequest");
+    for (let at = 0; at < 250; at++) {
+      openStreams(url, path, 1, framed(encode({ name: Buffer.alloc(800_000, `${at} `) })));
+      await setTimeout(10);
+      expect(await client.call("KV", "Range", { key: Buffer.from("k") })).toHaveProperty("header");
+    }
+  },
+);

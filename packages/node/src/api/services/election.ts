@@ -1,14 +1,14 @@
 /** The service Election of etcd's package v3electionpb. */
 
 import { bufferOf } from "../../server/backend.ts";
-import type { KeyValue } from "../../store/types.ts";
+import type { KeyRange, KeyValue } from "../../store/types.ts";
 import { encoder } from "../codec.ts";
 import { changeIfThere, Contenders, isAlive, leaseOrNew, LOST_PLACE, putOf } from "../contenders/contenders.ts";
 import type { Place } from "../contenders/line.ts";
 import type { Lines } from "../contenders/lines.ts";
 import { Observer } from "../contenders/observer.ts";
 import { grantableLeaseIdOf, textOf } from "../convert.ts";
-import { fail } from "../errors.ts";
+import { MEMBER_FAULTS, fail } from "../errors.ts";
 import { leaseIdToInt64, numberOf } from "../int64.ts";
 import { encodeSome } from "../key-values.ts";
 import type { ApiMember } from "../member.ts";
@@ -16,6 +16,7 @@ import type { CampaignRequest, CampaignResponse, HeaderResponse, LeaderKey, Lead
 import type { LeaderResponse, ProclaimRequest, ResignRequest } from "../messages.ts";
 import { demandVoter, Encoded, stream, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
+import { SendRoom } from "../send-room.ts";
 import { CODE } from "../status.ts";
 import type { Status } from "../status.ts";
 import { firstSlice } from "../time-slices.ts";
@@ -98,6 +99,9 @@ function placeOf({ key, rev }: LeaderKey): Place {
   return { key: textOf(key), createRevision: numberOf(rev) };
 }
 
+/** An observer with such a name needs no room among the watchers, so that these can't keep it out. */
+const SHORT_NAME_BYTES = 512;
+
 function observe(member: ApiMember, lines: Lines): NamedMethod {
   return stream<LeaderRequest, LeaderResponse>(
     member,
@@ -106,31 +110,49 @@ function observe(member: ApiMember, lines: Lines): NamedMethod {
       let observer: Observer | null = null;
       let leaveLine = (): void => undefined;
       let isOpen = true;
+      /** The keys for which the observer has room among the watchers. Its name may be as long as a request. */
+      let counted: KeyRange | null = null;
+      const room = new SendRoom();
       const stop = (): void => {
         observer?.close();
         leaveLine();
       };
+      const giveBack = (): void => {
+        if (counted !== null) member.watcherRoom.giveBack(counted);
+        counted = null;
+      };
       return {
         async message({ name }) {
           demandVoter(member);
+          const text = textOf(name);
+          const keys = text.length > SHORT_NAME_BYTES ? { key: text, rangeEnd: text } : null;
+          giveBack();
+          if (keys !== null && !member.watcherRoom.take(keys)) fail(MEMBER_FAULTS.tooManyRequests);
+          counted = keys;
           await member.backend.linearize();
           if (!isOpen) return;
           // A further request replaces the last one.
           stop();
           observer = new Observer({
-            line: lines.of(textOf(name), { onClosed: (listener) => (leaveLine = listener) }),
+            line: lines.of(text, { onClosed: (listener) => (leaveLine = listener) }),
             store: () => member.backend.store(),
-            send: (leader, revision) => server.send(leaderResponse(member, leader, revision)),
+            send: (leader, revision) => room.note(server.send(leaderResponse(member, leader, revision))),
             onFailure,
           });
           await firstSlice();
           observer.show();
+          await room.wait();
         },
         end: () => undefined,
-        drained: () => observer?.show(),
+        drained: () => {
+          room.free();
+          observer?.show();
+        },
         closed: () => {
           isOpen = false;
           stop();
+          giveBack();
+          room.free();
         },
       };
     },

@@ -90,3 +90,21 @@ test.each(["drained", "closed"] as const)(
     expect(onTaken).toHaveBeenCalled();
   },
 );
+
+test("with 20,000 renewals under way, each further stream has only one", async () => {
+  served.backend.keepLeaseAlive = () => new Promise(() => undefined);
+  const [, method] = keepAliveMethod(new ApiMember(served.backend, TEST_LIMITS, () => undefined));
+  if (method.kind !== "stream") throw new Error("Renewals are a stream.");
+  let begun = 0;
+  const renewOften = async (): Promise<void> => {
+    const server = { send: () => true, queuedBytes: () => 0, finish: () => undefined };
+    const stream = method.open(server, { metadata: () => undefined });
+    for (;;) {
+      begun += 1;
+      await stream.message(Uint8Array.of(8, 1));
+    }
+  };
+  for (let stream = 0; stream < 2_000; stream++) void renewOften();
+  await setImmediate();
+  expect(begun).toBeLessThanOrEqual(22_000);
+});

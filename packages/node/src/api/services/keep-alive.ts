@@ -6,12 +6,15 @@ import type { ApiMember } from "../member.ts";
 import type { LeaseKeepAliveResponse, LeaseRequest } from "../messages.ts";
 import { demandVoter, stream } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
+import { SendRoom } from "../send-room.ts";
 import { OK } from "../status.ts";
 
 /** With so many renewals of all streams under way, a stream waits for its own before it reads on. Each takes memory. */
 const UNDER_WAY_MAX = 10_000;
 /** Each stream may have so many all the same, so that one client can't slow the others down. */
 const OWN_MIN = 16;
+/** Thousands of streams could have too many in this way. From this number on, each has only one. */
+const CROWDED = 2 * UNDER_WAY_MAX;
 
 /** An answer, and when the renewal was confirmed, by `performance.now`. */
 type Renewed = { readonly response: LeaseKeepAliveResponse; readonly at: number };
@@ -26,15 +29,13 @@ export function keepAliveMethod(member: ApiMember): NamedMethod {
       /** Resolves when all answers so far are sent. */
       let answered: Promise<void> = Promise.resolve();
       let own = 0;
-      /** Not null while the client has not taken its answers. */
-      let room: Promise<void> | null = null;
-      let onRoom = (): void => undefined;
+      const room = new SendRoom();
       const answer = async (request: LeaseRequest, before: Promise<void>): Promise<void> => {
         try {
           const [result] = await Promise.allSettled([renewed(member, request), before]);
           if (result.status === "rejected") return fail(result.reason);
           const response = aged(result.value) ?? (await renewed(member, request)).response;
-          if (!send(response)) room ??= new Promise((resolve) => (onRoom = resolve));
+          room.note(send(response));
         } catch (error) {
           fail(error);
         } finally {
@@ -42,21 +43,17 @@ export function keepAliveMethod(member: ApiMember): NamedMethod {
           own -= 1;
         }
       };
-      const drained = (): void => {
-        room = null;
-        onRoom();
-      };
       return {
         async message(request) {
           underWay += 1;
           own += 1;
           answered = answer(request, answered);
-          if (underWay >= UNDER_WAY_MAX && own >= OWN_MIN) await answered;
-          await room;
+          if (underWay >= (own >= OWN_MIN ? UNDER_WAY_MAX : CROWDED)) await answered;
+          await room.wait();
         },
         end: () => void answered.then(() => server.finish(OK)),
-        drained,
-        closed: drained,
+        drained: room.free,
+        closed: room.free,
       };
     },
   );

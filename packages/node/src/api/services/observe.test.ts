@@ -6,6 +6,7 @@ import type { ClientCommand, PutOp } from "../../store/types.ts";
 import { SharedBytes } from "../shared-bytes.ts";
 import { call, campaign, encoded, header, name, openCalls, served } from "../testing/contending.ts";
 import { useContenders, waiters, waiting, watching } from "../testing/contending.ts";
+import { serve } from "../testing/serve.ts";
 import { lines, open } from "../testing/web.ts";
 import * as timeSlices from "../time-slices.ts";
 import { ERROR, frameOf, numberFrame, TYPE } from "../transport/h2/framing.ts";
@@ -186,4 +187,21 @@ describe("many clients of one election", () => {
     }
     expect(counts()).toEqual([1, CLIENTS]);
   });
+});
+
+test("observers have room among the watchers for long names, and give it back", async () => {
+  const small = await serve({ watcherBytes: 10_000 });
+  onTestFinished(() => small.close());
+  const long = "n".repeat(2_000);
+  small.backend.apply([put(`${long}/1`, "leader")]);
+  const observe = async () => {
+    const [request, answered] = open(small.address, "/v3/election/observe");
+    request.end(JSON.stringify({ name: encoded(long) }));
+    const response = await answered;
+    return response.on("error", () => undefined);
+  };
+  const first = await observe();
+  expect([first.statusCode, (await observe()).statusCode]).toEqual([200, 429]);
+  first.destroy();
+  await expect.poll(async () => (await observe()).destroy().statusCode).toBe(200);
 });

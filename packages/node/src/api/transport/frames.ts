@@ -7,7 +7,7 @@
 import { CODE, StatusError } from "../status.ts";
 import type { PartialRequest } from "./partial-request.ts";
 
-const HEAD_BYTES = 5;
+export const HEAD_BYTES = 5;
 /** The buffer of an incomplete frame grows by this factor: little is copied twice, and a header alone takes no memory for its message. */
 const GROWTH = 8;
 

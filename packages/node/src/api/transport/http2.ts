@@ -14,6 +14,7 @@ import { MEMBER_FAULTS } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
 import type { Gateway, Http1Server } from "../gateway/index.ts";
+import { CallRoom } from "./call-room.ts";
 import { timeoutMsOf } from "./deadline.ts";
 import type { Exchange, Work } from "./exchange.ts";
 import { onFirstBytes, onHello } from "./first-bytes.ts";
@@ -82,11 +83,13 @@ class GrpcServer implements Transport {
   readonly #reading = new SlicedReading();
   readonly #closings = new PacedWork(CLOSINGS_A_TURN);
   readonly #streams = new Set<StreamCall>();
+  readonly #callRoom: CallRoom;
   #gateway: Promise<LoadedGateway> | null = null;
   #isClosing = false;
 
   constructor(options: TransportOptions) {
     this.#options = options;
+    this.#callRoom = new CallRoom(options.callBytes ?? Infinity);
     this.#tlsServer = options.tls === null ? null : this.#tlsServerOf(options.tls);
   }
 
@@ -224,8 +227,16 @@ class GrpcServer implements Transport {
       timeoutMs,
       onEnd: (code: Code) => this.#options.onCall(path, code, (performance.now() - begun) / 1000),
     };
-    if (method.kind === "unary") return void new UnaryCall(work, exchange, method, context, callOptions);
-    const call: StreamCall = new StreamCall(exchange, method, context, callOptions, () => this.#streams.delete(call));
+    if (!this.#callRoom.take(method)) {
+      callOptions.onEnd(MEMBER_FAULTS.tooManyRequests.code);
+      exchange.ignoreRest();
+      return exchange.finish(MEMBER_FAULTS.tooManyRequests);
+    }
+    const giveBack = (): void => this.#callRoom.giveBack(method);
+    if (method.kind === "unary") return void new UnaryCall(work, exchange, method, context, callOptions, giveBack);
+    const call: StreamCall = new StreamCall(exchange, method, context, callOptions, () => {
+      if (this.#streams.delete(call)) giveBack();
+    });
     this.#streams.add(call);
     if (this.#isClosing) call.finish(MEMBER_FAULTS.stopped);
   }

@@ -1,12 +1,12 @@
 /** A call with any number of requests and responses. */
 
-import { Queue } from "../../queue.ts";
 import { statusOf } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
 import type { Exchange } from "./exchange.ts";
 import type { CallContext, Message, ServerStream, StreamHandler, StreamMethod } from "./transport.ts";
 import type { CallOptions } from "./unary-call.ts";
+import { WaitingMessages } from "./waiting-messages.ts";
 
 /** After so many messages of all streams together, the rest waits for the next turn. */
 const SLICE_MESSAGES = 256;
@@ -33,8 +33,7 @@ export class StreamCall implements ServerStream {
   readonly #timer: NodeJS.Timeout | null;
   readonly #onEnd: (code: Code) => void;
   readonly #handler: StreamHandler | null;
-  /** Messages that the handler has not received yet. */
-  readonly #waiting = new Queue<Uint8Array>();
+  readonly #waiting = new WaitingMessages();
   #isHandling = false;
   #isPaused = false;
   #isEnded = false;

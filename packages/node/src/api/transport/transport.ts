@@ -111,6 +111,8 @@ export type TransportOptions = {
   readonly maxMessageBytes: number;
   /** For requests that have arrived in part. */
   readonly arrivalRoom: ArrivalRoom;
+  /** The maximal memory of the open calls of all connections. Without it, there is no limit. */
+  readonly callBytes?: number;
   /** For one connection. */
   readonly maxConcurrentStreams: number;
   /** Without it, only gRPC is served. */

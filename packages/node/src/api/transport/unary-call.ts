@@ -20,18 +20,23 @@ export class UnaryCall implements UnaryContext, ExchangeListener {
   readonly #context: CallContext;
   readonly #timer: NodeJS.Timeout | null;
   readonly #onEnd: (code: Code) => void;
+  readonly #onDone: () => void;
   #isCalled = false;
+  #isWorking = false;
   #isOver = false;
   #isClosed = false;
   readonly #closeListeners: (() => void)[] = [];
 
+  /** @param onDone called once the call is over and its work has ended, which can be later */
   constructor(
     work: Work,
     exchange: Exchange,
     { call }: UnaryMethod,
     context: CallContext,
     { timeoutMs, onEnd }: CallOptions,
+    onDone: () => void,
   ) {
+    this.#onDone = onDone;
     this.#work = work;
     this.#exchange = exchange;
     this.#call = call;
@@ -82,10 +87,11 @@ export class UnaryCall implements UnaryContext, ExchangeListener {
   }
 
   #carryOut(message: Uint8Array): void {
+    this.#isWorking = true;
     this.#work.workBegins(message.length);
     this.#call(message, this).then(
       (response) => {
-        this.#work.workEnds();
+        this.#endWork();
         if ("pieces" in response) {
           if (this.#isOver) return;
           // From now on the client ends the call at its deadline, since it may have a part of the message.
@@ -94,10 +100,16 @@ export class UnaryCall implements UnaryContext, ExchangeListener {
         } else if (this.#over(CODE.ok)) this.#exchange.respond(response);
       },
       (error: unknown) => {
-        this.#work.workEnds();
+        this.#endWork();
         this.#refuse(error);
       },
     );
+  }
+
+  #endWork(): void {
+    this.#isWorking = false;
+    this.#work.workEnds();
+    if (this.#isOver) this.#onDone();
   }
 
   #refuse(error: unknown): void {
@@ -113,6 +125,7 @@ export class UnaryCall implements UnaryContext, ExchangeListener {
     this.#isOver = true;
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#onEnd(code);
+    if (!this.#isWorking) this.#onDone();
     return true;
   }
 }

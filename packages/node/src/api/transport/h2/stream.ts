@@ -1,6 +1,6 @@
 /** One stream of a connection: a request and its response. RFC 9113, sections 5 and 8.1. */
 
-import { Queue } from "../../../queue.ts";
+import { PackedQueue } from "../packed-queue.ts";
 import { hasShare, LONG_BYTES, onLongSent } from "../sending-share.ts";
 import { ConnectionError, ERROR, FLAG, FRAME_BYTES_MAX, HEAD_BYTES, TYPE } from "./framing.ts";
 import { WINDOW_BYTES_MAX, frameOf, numberFrame, writeHead } from "./framing.ts";
@@ -45,7 +45,7 @@ export class Stream {
   readonly #host: StreamHost;
   #sendWindow: number;
   /** The data to send, the oldest first, and how much of the first piece has been sent. */
-  readonly #queue = new Queue<Buffer>();
+  readonly #queue = new PackedQueue();
   #sent = 0;
   #queuedBytes = 0;
   #isDrainDue = false;
