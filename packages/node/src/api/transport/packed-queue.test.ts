@@ -15,6 +15,13 @@ test("many short pieces come out in few buffers, and a long one is not copied", 
   expect(taken.at(-2)).toBe(long);
 });
 
+test("a few short pieces are not copied", () => {
+  const queue = new PackedQueue();
+  const added = Array.from({ length: 10 }, (_, at) => Buffer.from(`${at}`));
+  for (const piece of added) queue.add(piece);
+  for (const piece of added) expect(queue.take()).toBe(piece);
+});
+
 test("waiting messages come out one by one and in order, whenever they are taken", () => {
   const step = fc.oneof(fc.constantFrom("take", 0, 1, 1_019, 1_020), fc.nat(400));
   fc.assert(

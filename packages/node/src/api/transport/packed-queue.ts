@@ -24,7 +24,11 @@ export class PackedQueue {
 
   /** It stays the same until it is taken. */
   get first(): Buffer | undefined {
-    if (this.#earlier.isEmpty) this.#closeLatest();
+    if (this.#earlier.isEmpty && this.#latest.length > 0) {
+      // These are few and will soon be taken, so a copy would only cost time.
+      for (const piece of this.#latest) this.#earlier.add(piece);
+      this.#latest = [];
+    }
     return this.#earlier.first;
   }
 
@@ -53,7 +57,7 @@ export class PackedQueue {
   }
 
   #closeLatest(): void {
-    const [first] = this.#latest;
+    const first = this.#latest[0];
     if (first === undefined) return;
     this.#earlier.add(this.#latest.length === 1 ? first : joined(this.#latest));
     this.#latest.length = 0;
