@@ -2,8 +2,9 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { ApiClient } from "./testing/client.ts";
 import { serve } from "./testing/serve.ts";
 
-test("long requests that wait have a limit together, which keeps no short one out", async () => {
-  const served = await serve({ longRequestBytes: 25_000 });
+/** Each linearizable read waits until its function in `waiting` is called. */
+async function withWaitingReads(longRequestBytes: number) {
+  const served = await serve({ longRequestBytes });
   const client = new ApiClient(served.address);
   onTestFinished(async () => {
     client.close();
@@ -12,6 +13,11 @@ test("long requests that wait have a limit together, which keeps no short one ou
   const waiting: (() => void)[] = [];
   const linearize = vi.spyOn(served.backend, "linearize");
   linearize.mockImplementation(() => new Promise((resolve) => void waiting.push(resolve)));
+  return { served, client, waiting, linearize };
+}
+
+test("long requests that wait have a limit together, which keeps no short one out", async () => {
+  const { served, client, waiting } = await withWaitingReads(25_000);
   const read = (bytes: number, serializable = false) =>
     client.call("KV", "Range", { key: Buffer.alloc(bytes, "k"), serializable }).then(() => "ok", String);
 
@@ -26,15 +32,7 @@ test("long requests that wait have a limit together, which keeps no short one ou
 });
 
 test("transactions with many operations count by these, also if they are short", async () => {
-  const served = await serve({ longRequestBytes: 100_000 });
-  const client = new ApiClient(served.address);
-  onTestFinished(async () => {
-    client.close();
-    await served.close();
-  });
-  const waiting: (() => void)[] = [];
-  const linearize = vi.spyOn(served.backend, "linearize");
-  linearize.mockImplementation(() => new Promise((resolve) => void waiting.push(resolve)));
+  const { served, client, waiting, linearize } = await withWaitingReads(100_000);
   const key = Buffer.from("k");
   const ranges = (length: number) => Array.from({ length }, () => ({ request_range: { key } }));
   const txn = (request: object) => client.call("KV", "Txn", request).then(() => "ok", String);

@@ -1,3 +1,5 @@
+import { once } from "node:events";
+import { connect } from "node:http2";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { ApiClient } from "../testing/client.ts";
 import { serve } from "../testing/serve.ts";
@@ -61,4 +63,26 @@ test("calls give their room back however they end", async () => {
     expect(await post("kv/put", "{")).not.toContain("too many requests");
     expect(await post("lease/keepalive", '{"ID":1}')).toContain("result");
   }
+});
+
+test("streams give their room back when their connection breaks", async () => {
+  const { served, client } = await started();
+  const watch = async () => {
+    const stream = client.stream("Watch", "Watch");
+    stream.send({ create_request: { key } });
+    await stream.until(() => stream.responses.length > 0 || stream.end !== null);
+    const { end } = stream;
+    stream.cancel();
+    return end;
+  };
+  const leaving = connect(`http://${served.address}`);
+  onTestFinished(() => leaving.destroy());
+  const headers = { ":method": "POST", ":path": "/etcdserverpb.Watch/Watch", "content-type": "application/grpc" };
+  const streams = Array.from({ length: 9 }, () => leaving.request(headers).on("error", () => undefined));
+  const [refusal] = await once(streams[8]!, "response");
+  expect(refusal["grpc-message"]).toContain("requests");
+  expect(await watch()).toBe(REFUSED);
+
+  leaving.destroy();
+  await expect.poll(watch).toBeNull();
 });

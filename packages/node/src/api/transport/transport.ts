@@ -111,7 +111,7 @@ export type TransportOptions = {
   readonly maxMessageBytes: number;
   /** For requests that have arrived in part. */
   readonly arrivalRoom: ArrivalRoom;
-  /** The maximal memory of the open calls of all connections. Without it, there is no limit. */
+  /** How much memory the open calls of all connections may take. Default: no limit. */
   readonly callBytes?: number;
   /** For one connection. */
   readonly maxConcurrentStreams: number;
