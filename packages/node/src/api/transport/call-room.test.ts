@@ -78,8 +78,9 @@ test("streams give their room back when their connection breaks", async () => {
   const leaving = connect(`http://${served.address}`);
   onTestFinished(() => leaving.destroy());
   const headers = { ":method": "POST", ":path": "/etcdserverpb.Watch/Watch", "content-type": "application/grpc" };
-  const streams = Array.from({ length: 9 }, () => leaving.request(headers).on("error", () => undefined));
-  const [refusal] = await once(streams[8]!, "response");
+  const open = () => leaving.request(headers).on("error", () => undefined);
+  for (let opened = 0; opened < 8; opened++) open();
+  const [refusal] = await once(open(), "response");
   expect(refusal["grpc-message"]).toContain("requests");
   expect(await watch()).toBe(REFUSED);
 
