@@ -18,10 +18,15 @@ export function faultsFor(plants: readonly Plant[]): readonly FaultName[] {
   return FAULT_NAMES.filter((name) => plants.some(({ faults }) => faults.some(({ type }) => type === name)));
 }
 
+/** The faults that a machine must allow, or else these bugs can't be found on it. */
+export function needsOf(plants: readonly Plant[]): readonly FaultName[] {
+  return [...faultsFor(plants), ...(plants.some(({ needsFlushes }) => needsFlushes) ? (["power"] as const) : [])];
+}
+
 /** Runs members with all these bugs at once. Resolves with the checks that should have found one, and did not. */
 export async function seekBugs(plants: readonly Plant[], options: RunOptions): Promise<readonly Judge[]> {
   const missing = new Set(plants.map(({ judge }) => judge));
-  for (let tries = 0; tries < TRIES && missing.size > 0; tries++) {
+  for (let tries = 0; tries < TRIES; tries++) {
     const left = plants.filter(({ judge }) => missing.has(judge));
     const { violations } = await run({
       ...options,
@@ -35,6 +40,11 @@ export async function seekBugs(plants: readonly Plant[], options: RunOptions): P
       plants: left,
     });
     for (const { of } of violations) missing.delete(of);
+    if (missing.size === 0) break;
+    options.note(`nothing was found by ${[...missing].join(", ")}`);
+    for (const { of, text } of violations) {
+      if (!left.some(({ judge }) => judge === of)) options.note(`  but by ${of}: ${text.split("\n")[0] ?? ""}`);
+    }
   }
   return [...missing];
 }

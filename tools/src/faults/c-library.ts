@@ -8,10 +8,11 @@ import { fileURLToPath } from "node:url";
 export function libraryComplaint(): string | null {
   if (process.platform !== "linux") return "only Linux loads the library that stands between a member and its disk";
   try {
-    execFileSync("cc", ["--version"], { stdio: "ignore" });
+    // A compiler can be installed without the C library's headers.
+    execFileSync("cc", ["-E", "-x", "c", "-"], { input: "#include <dlfcn.h>\n", stdio: ["pipe", "ignore", "ignore"] });
     return null;
   } catch {
-    return "there is no C compiler; on Debian and Ubuntu: apt-get install gcc libc6-dev";
+    return "there is no C compiler with the C library's headers; on Debian and Ubuntu: apt-get install gcc libc6-dev";
   }
 }
 

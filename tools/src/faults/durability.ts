@@ -3,30 +3,10 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { Cluster } from "./cluster.ts";
 import type { Violation } from "./judges.ts";
+import type { Disks } from "./power/disks.ts";
 import { eventually, wait } from "./stage.ts";
+import type { Stage } from "./stage.ts";
 import { sized } from "./values.ts";
-
-/**
- * The number of bytes in the mapped `file` that the operating system has not written yet; 0 once everything is on disk, null if
- * the system does not tell. From `/proc/<pid>/smaps`, see proc(5): pages are dirty there until they are written, whichever
- * process has changed them.
- */
-function unwrittenBytes(pid: number, file: string): number | null {
-  let lines: readonly string[];
-  try {
-    lines = readFileSync(`/proc/${pid}/smaps`, "utf8").split("\n");
-  } catch {
-    // There is no such file system or no such process, so the answer is unknown.
-    return null;
-  }
-  const start = lines.findIndex((line) => line.endsWith(` ${file}`));
-  if (start === -1) return null;
-  const rest = lines.slice(start + 1);
-  const end = rest.findIndex((line) => /^[0-9a-f]+-[0-9a-f]+ /.test(line));
-  const fields = end === -1 ? rest : rest.slice(0, end);
-  const dirty = fields.filter((line) => /^(Shared|Private)_Dirty:/.test(line));
-  return dirty.reduce((sum, line) => sum + Number(/(\d+) kB/.exec(line)?.[1] ?? 0) * 1024, 0);
-}
 
 /** O_DSYNC on Linux: a write returns once it is on disk. */
 const RETURNS_FROM_DISK = 0o10000;
@@ -67,24 +47,21 @@ const LARGE_WRITES = 2;
 const LARGE_BYTES = 600_000;
 /** Members that were not needed for the quorum may still be writing. */
 const QUIET_MS = 10_000;
+const LOOK_MS = 250;
 
 /**
  * Makes some writes, and waits for a moment without any: then all acknowledged writes must be on the disks. Members write to
- * their journals, with writes that wait for the disk, and later to the database, whose pages are clean once they are written.
+ * their journals, with writes that wait for the disk, and later to the database, which they must flush. What
+ * the system calls dirty would not tell: it writes pages by itself at any time, and those of a file system in memory never.
  */
-export async function checkDurability(cluster: Cluster): Promise<readonly Violation[]> {
+export async function checkDurability({ cluster, disks }: Stage): Promise<readonly Violation[]> {
   const first = cluster.at(0);
   for (let at = 0; at < WRITES + LARGE_WRITES; at++) {
     const value = at < WRITES ? `${at}` : sized(`${at}`, LARGE_BYTES);
     await eventually(() => cluster.ask(first, (client) => client.put("durable", value)));
   }
-  const end = performance.now() + QUIET_MS;
-  let dirty = dirtyMembers(cluster);
-  while (dirty.length > 0 && performance.now() < end) {
-    await wait(100);
-    dirty = dirtyMembers(cluster);
-  }
-  return [...dirty, ...hastyMembers(cluster)].map(({ name, text }) => ({
+  const unflushed = disks === null ? [] : await lastingUnflushed(cluster, disks);
+  return [...unflushed, ...hastyMembers(cluster)].map(({ name, text }) => ({
     of: "durability",
     text: `${name} has acknowledged writes ${text}: a loss of power would lose them`,
   }));
@@ -92,12 +69,19 @@ export async function checkDurability(cluster: Cluster): Promise<readonly Violat
 
 type Finding = { readonly name: string; readonly text: string };
 
-function dirtyMembers(cluster: Cluster): readonly Finding[] {
-  return cluster.names.flatMap((name) => {
-    const pid = cluster.process(name)?.pid ?? null;
-    const bytes = pid === null ? null : unwrittenBytes(pid, cluster.dataFile(name));
-    return bytes !== null && bytes > 0 ? [{ name, text: `of which ${bytes} bytes have not reached the disk` }] : [];
-  });
+/** The members whose databases are not flushed, however long one waits. */
+async function lastingUnflushed(cluster: Cluster, disks: Disks): Promise<readonly Finding[]> {
+  const end = performance.now() + QUIET_MS;
+  let names = cluster.running;
+  for (;;) {
+    const found = names.flatMap((name) => {
+      const bytes = disks.unflushedBytes(name, cluster.dataFile(name));
+      return bytes === 0 ? [] : [{ name, text: `of which ${bytes} bytes are not flushed` }];
+    });
+    if (found.length === 0 || performance.now() >= end) return found;
+    names = found.map(({ name }) => name);
+    await wait(LOOK_MS);
+  }
 }
 
 function hastyMembers(cluster: Cluster): readonly Finding[] {

@@ -1,5 +1,6 @@
-/** The libraries that some faults need in the members' processes. */
+/** The libraries that some faults and checks need in the members' processes. */
 
+import { libraryComplaint } from "./c-library.ts";
 import { Clocks, findLibfaketime } from "./clocks.ts";
 import { Disks } from "./power/disks.ts";
 import type { FaultName } from "./schedule.ts";
@@ -8,7 +9,7 @@ import { DiskDelays } from "./slow-disk/delays.ts";
 export type Equipment = {
   /** Null if members use the machine's clock. */
   readonly clocks: Clocks | null;
-  /** Null if it is not observed what members flush. */
+  /** Null if this machine can't show what members flush. */
   readonly disks: Disks | null;
   /** Null if disks are never made slow. */
   readonly delays: DiskDelays | null;
@@ -19,7 +20,7 @@ export type Equipment = {
 /** `directory` gets the files that members share with the harness. */
 export function equipmentFor(faults: readonly FaultName[], directory: string): Equipment {
   const clocks = faults.includes("clock") ? clocksIn(directory) : null;
-  const disks = faults.includes("power") ? new Disks(directory) : null;
+  const disks = faults.includes("power") || libraryComplaint() === null ? new Disks(directory) : null;
   const delays = faults.includes("slowDisk") ? new DiskDelays(directory) : null;
   return {
     clocks,

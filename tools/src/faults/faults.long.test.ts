@@ -21,6 +21,7 @@ test("members without a bug pass all checks", async () => {
 for (const names of BUG_RUNS) {
   test(`members with bugs are found out: ${names.join(", ")}`, async ({ skip }) => {
     skip(!areFindable(names));
-    expect(await seekAll(names), `seed ${seed}`).toEqual([]);
+    const { missing, story } = await seekAll(names);
+    expect(missing, story).toEqual([]);
   });
 }

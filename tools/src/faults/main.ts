@@ -1,6 +1,6 @@
 /** `npm run faults` runs the harness, and prints the faults and the results. */
 
-import { faultsFor, seekBugs } from "./bugs.ts";
+import { needsOf, seekBugs } from "./bugs.ts";
 import { MACHINE, readWords, USAGE } from "./options.ts";
 import type { Words } from "./options.ts";
 import { PLANT_NAMES, PLANTS } from "./plants.ts";
@@ -45,7 +45,7 @@ async function runWithEachBug({ options }: Run): Promise<number> {
   const missed: string[] = [];
   for (const name of PLANT_NAMES) {
     const plant = PLANTS[name];
-    const reasons = faultsFor([plant]).flatMap((fault) => MACHINE[fault]?.() ?? []);
+    const reasons = needsOf([plant]).flatMap((fault) => MACHINE[fault]?.() ?? []);
     if (reasons.length > 0) {
       print(`not tried  ${name}: ${reasons.join("; ")}`);
       continue;

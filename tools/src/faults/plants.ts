@@ -17,6 +17,8 @@ export type Plant = Edit & {
   readonly faults: readonly Fault[];
   /** Whether it only shows in members with little memory. */
   readonly needsLittleMemory?: true;
+  /** Whether its check must see what members flush, as the fault `power` does. */
+  readonly needsFlushes?: true;
 };
 
 export type PlantName =
@@ -64,6 +66,7 @@ export const PLANTS: { readonly [name in PlantName]: Plant } = {
     judge: "durability",
     load: [],
     faults: [],
+    needsFlushes: true,
     file: "storage/database.ts",
     find: "noSync: !sync,",
     replace: "noSync: true,",

@@ -253,7 +253,7 @@ class Run {
    */
   async #last(): Promise<void> {
     for (const { workload } of this.#workloads) this.#take(await workload.finish());
-    this.#violations.push(...(await checkDurability(this.#stage.cluster)));
+    this.#violations.push(...(await checkDurability(this.#stage)));
   }
 
   /** Writes to a key after all other writes, and returns the revision. */

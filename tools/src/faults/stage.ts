@@ -15,7 +15,7 @@ export type Stage = {
   readonly cluster: Cluster;
   /** Null if members use the machine's clock. */
   readonly clocks: Clocks | null;
-  /** Null if it is not observed what members flush. */
+  /** Null if this machine can't show what members flush. */
   readonly disks: Disks | null;
   /** Null if disks are never made slow. */
   readonly delays: DiskDelays | null;

@@ -2,12 +2,13 @@
 
 import { test } from "vitest";
 import { WAITING_RUNS } from "./testing/bug-runs.ts";
-import { areFindable, seed, seekAll } from "./testing/short-run.ts";
+import { areFindable, seekAll } from "./testing/short-run.ts";
 
 for (const names of WAITING_RUNS) {
   const title = `members with bugs are found out: ${names.join(", ")}`;
   test(title, { concurrent: true }, async ({ skip, expect }) => {
     skip(!areFindable(names));
-    expect(await seekAll(names), `seed ${seed}`).toEqual([]);
+    const { missing, story } = await seekAll(names);
+    expect(missing, story).toEqual([]);
   });
 }

@@ -37,6 +37,12 @@ export class Disks {
     return { LD_PRELOAD: this.#library, QUORATE_DATA: data, QUORATE_DISK: this.#disk(name) };
   }
 
+  /** The size of the pages of a member's file that it has written and not flushed. */
+  unflushedBytes(name: string, file: string): number {
+    const flushed = this.#flushed(name, `${statSync(file).ino}`);
+    return unflushedPlaces(flushed, readFileSync(file)).length * PAGE;
+  }
+
   /**
    * Leaves in `data` what was flushed, and each other page with a probability of `percent` in a hundred. The member does not run.
    */
@@ -45,8 +51,8 @@ export class Disks {
     const entries = readFileSync(join(disk, "names"), "utf8").trimEnd().split("\n");
     const files = entries.map((entry) => {
       const [inode = "", ...words] = entry.split(" ");
-      const [file, flushed] = [words.join(" "), join(disk, inode)];
-      const bytes = existsSync(flushed) ? readFileSync(flushed) : Buffer.alloc(0);
+      const file = words.join(" ");
+      const bytes = this.#flushed(name, inode);
       const written = writtenAs(join(data, file), inode);
       return { file, bytes: written === null ? bytes : mixed(bytes, written, percent, random) };
     });
@@ -71,6 +77,11 @@ export class Disks {
     writeFileSync(join(disk, "names"), found.map(({ file, inode }) => `${inode} ${file}\n`).join(""));
   }
 
+  #flushed(name: string, inode: string): Buffer {
+    const file = join(this.#disk(name), inode);
+    return existsSync(file) ? readFileSync(file) : Buffer.alloc(0);
+  }
+
   #disk(name: string): string {
     return join(this.#directory, `${name}.disk`);
   }
@@ -92,11 +103,17 @@ function mixed(flushed: Buffer, written: Buffer, percent: number, random: Random
   const result = Buffer.alloc(Math.max(flushed.length, written.length));
   flushed.copy(result);
   let end = flushed.length;
-  for (let at = 0; at < written.length; at += PAGE) {
+  for (const at of unflushedPlaces(flushed, written)) {
+    if (!random.chance(percent)) continue;
     const page = written.subarray(at, at + PAGE);
-    if (page.equals(flushed.subarray(at, at + PAGE)) || !random.chance(percent)) continue;
     page.copy(result, at);
     end = Math.max(end, at + page.length);
   }
   return result.subarray(0, end);
+}
+
+/** Where the pages begin that were only written. */
+function unflushedPlaces(flushed: Buffer, written: Buffer): readonly number[] {
+  const places = Array.from({ length: Math.ceil(written.length / PAGE) }, (_, page) => page * PAGE);
+  return places.filter((at) => !written.subarray(at, at + PAGE).equals(flushed.subarray(at, at + PAGE)));
 }

@@ -1,7 +1,7 @@
 /** Short runs of the harness for its tests. */
 
 import { protocolNames } from "@quorate/node";
-import { faultsFor, seekBugs } from "../bugs.ts";
+import { needsOf, seekBugs } from "../bugs.ts";
 import { CLIENT_NAMES } from "../clients/index.ts";
 import type { ClientName } from "../clients/index.ts";
 import type { Judge } from "../judges.ts";
@@ -56,25 +56,24 @@ export function runProtocol(protocol: string, script: readonly Fault[], load: re
 }
 
 export function areFindable(names: readonly PlantName[]): boolean {
-  return faultsFor(names.map((name) => PLANTS[name])).every((fault) => possible.includes(fault));
+  return needsOf(names.map((name) => PLANTS[name])).every((fault) => possible.includes(fault));
 }
 
-/** Resolves with the checks that should have found one of these bugs, and did not. */
-export function seekAll(names: readonly PlantName[]): Promise<readonly Judge[]> {
-  return noted((options) =>
-    seekBugs(
-      names.map((name) => PLANTS[name]),
-      options,
-    ),
-  );
+/** Resolves with the checks that should have found one of these bugs, and did not; and with what happened, for a failed test. */
+export function seekAll(
+  names: readonly PlantName[],
+): Promise<{ readonly missing: readonly Judge[]; readonly story: string }> {
+  const plants = names.map((name) => PLANTS[name]);
+  return noted(async (options, story) => ({ missing: await seekBugs(plants, options), story: story() }));
 }
 
 /** Tells what happened before an error. */
-async function noted<T>(act: (options: RunOptions) => Promise<T>): Promise<T> {
+async function noted<T>(act: (options: RunOptions, story: () => string) => Promise<T>): Promise<T> {
   const notes: string[] = [`seed ${seed}`];
+  const story = (): string => notes.join("\n");
   try {
-    return await act({ ...OPTIONS, note: (what) => notes.push(what) });
+    return await act({ ...OPTIONS, note: (what) => notes.push(what) }, story);
   } catch (error) {
-    throw new Error(notes.join("\n"), { cause: error });
+    throw new Error(story(), { cause: error });
   }
 }
