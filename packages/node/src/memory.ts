@@ -136,6 +136,8 @@ export type MemoryShares = {
   readonly pendingBytes: number;
   /** The maximal memory of all open calls of clients, without their long requests and answers. */
   readonly callBytes: number;
+  /** The size of the data that wait for clients from which on little more is queued. They are outside the heap. */
+  readonly unreadBytes: number;
 };
 
 /** About what a member without data needs, with the space for new objects. */
@@ -156,5 +158,6 @@ export function memoryShares(heapBytes: number = usableHeapBytes()): MemoryShare
     catchUpBytes: heapBytes / 8,
     pendingBytes: free / 3,
     callBytes: free / 2,
+    unreadBytes: heapBytes / 4,
   };
 }

@@ -12,6 +12,7 @@ import type { Int64 } from "./int64.ts";
 import type { ResponseHeader } from "./messages.ts";
 import { SharedBytes } from "./shared-bytes.ts";
 import { StatusError } from "./status.ts";
+import { UnreadRoom } from "./transport/unread-room.ts";
 import { WatcherRoom } from "./watch/room.ts";
 
 /** Long answers keep an old state of the store. They end after this time if the client does not read. */
@@ -39,6 +40,8 @@ export type ApiLimits = {
   readonly arrivingBytes?: number;
   /** The maximal memory of all open calls, by default a share of the heap. */
   readonly callBytes?: number;
+  /** The size of the waiting data of all calls from which on each queues little, by default a share of the heap. */
+  readonly unreadBytes?: number;
   /** How long a client may stop reading a snapshot or another long answer, or sending a long request, by default `UNREAD_MS`. */
   readonly unreadMs?: number;
   /** Whether a member may still run an earlier version, which has other limits for sessions. */
@@ -64,6 +67,7 @@ export class ApiMember {
   readonly limits: ApiLimits;
   readonly answerRoom: AnswerRoom;
   readonly watcherRoom: WatcherRoom;
+  readonly unreadRoom: UnreadRoom;
   readonly sharedBytes: SharedBytes = new SharedBytes();
   /** A request is in the heap for as long as it waits, as for a leader or a lock. */
   readonly longRequests: PendingBytes;
@@ -81,6 +85,7 @@ export class ApiMember {
     this.limits = limits;
     this.answerRoom = new AnswerRoom(limits.answerBytes ?? memoryShares().answerBytes);
     this.watcherRoom = new WatcherRoom(limits.watcherBytes ?? memoryShares().watcherBytes);
+    this.unreadRoom = new UnreadRoom(limits.unreadBytes ?? memoryShares().unreadBytes);
     this.longRequests = new PendingBytes(limits.longRequestBytes ?? memoryShares().pendingBytes);
     this.#clusterId = hexIdToInt64(backend.clusterId);
     this.#memberId = hexIdToInt64(backend.memberId);

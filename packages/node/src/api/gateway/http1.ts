@@ -11,6 +11,7 @@ import type { StreamListener } from "../transport/h2/stream.ts";
 import { SILENCE_MS } from "../transport/keepalive.ts";
 import { hasShare, LONG_BYTES, onLongSent } from "../transport/sending-share.ts";
 import type { SlicedReading } from "../../sockets/sliced-reading.ts";
+import type { UnreadRoom } from "../transport/unread-room.ts";
 import type { HeaderFields, WebRequest } from "../transport/web-request.ts";
 import { answer, errorAnswer } from "./answers.ts";
 import { SlicedSocket } from "../../sockets/sliced-socket.ts";
@@ -26,6 +27,7 @@ export class Http1Server implements Work {
   readonly #server: Server;
   readonly #openMax: number;
   readonly #reading: SlicedReading;
+  readonly #unreadRoom: UnreadRoom;
   readonly #onRequest: OnRequest;
   readonly #connections = new Map<Duplex, Http1Connection>();
   /** Requests without a complete response, and calls that run. */
@@ -33,9 +35,10 @@ export class Http1Server implements Work {
   #working = 0;
 
   /** All clients together may have `openMax` open requests. */
-  constructor(openMax: number, reading: SlicedReading, onRequest: OnRequest) {
+  constructor(openMax: number, reading: SlicedReading, unreadRoom: UnreadRoom, onRequest: OnRequest) {
     this.#openMax = openMax;
     this.#reading = reading;
+    this.#unreadRoom = unreadRoom;
     this.#onRequest = onRequest;
     this.#server = createServer((request, response) => this.#take(request, response));
     this.#server.timeout = HEADERS_MS;
@@ -68,11 +71,12 @@ export class Http1Server implements Work {
     request.socket.setTimeout(0);
     const isFull = this.#open >= this.#openMax || this.#working >= this.#openMax;
     this.#open += 1;
+    const asked = (): WebRequest => new Http1Request(request, response, this.#reading, this.#unreadRoom);
     this.#connections.get(request.socket)?.take(response, () => {
-      if (!isFull) this.#onRequest(new Http1Request(request, response, this.#reading), this);
+      if (!isFull) this.#onRequest(asked(), this);
     });
     // At once: Node stops reading from a client for which answers wait.
-    if (isFull) answer(new Http1Request(request, response, this.#reading), errorAnswer(MEMBER_FAULTS.tooManyRequests));
+    if (isFull) answer(asked(), errorAnswer(MEMBER_FAULTS.tooManyRequests));
   }
 }
 
@@ -134,23 +138,31 @@ class Http1Request implements WebRequest {
   longBytes = 0;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
+  readonly #unreadRoom: UnreadRoom;
+  /** What waited after the last write, if Node will tell when that is sent. Otherwise it is little, and does not count. */
+  #unreadBytes = 0;
   #isPaused = false;
   #isClosed = false;
 
-  constructor(request: IncomingMessage, response: ServerResponse, reading: SlicedReading) {
+  constructor(request: IncomingMessage, response: ServerResponse, reading: SlicedReading, unreadRoom: UnreadRoom) {
     this.verb = request.method ?? "";
     // A client that takes the member for a proxy names it here too: RFC 9112, section 3.2.2.
     this.path = (request.url ?? "").replace(/^https?:\/\/[^/?]*/i, "");
     this.#request = request;
     this.#response = response;
+    this.#unreadRoom = unreadRoom;
     const onPiece = (piece: Buffer): null => {
       this.listener?.data(piece);
       return null;
     };
     reading.read(request, { onPiece, isFull: () => this.#isPaused });
     request.on("end", () => this.listener?.end());
-    response.on("drain", () => this.pump());
+    response.on("drain", () => {
+      this.#setUnreadBytes(0);
+      this.pump();
+    });
     response.on("close", () => {
+      this.#setUnreadBytes(0);
       this.#isClosed = true;
       this.listener?.closed();
     });
@@ -181,7 +193,7 @@ class Http1Request implements WebRequest {
   }
 
   send(piece: Buffer): boolean {
-    if (!this.#isClosed) this.#response.write(piece);
+    if (!this.#isClosed && !this.#response.write(piece)) this.#setUnreadBytes(this.queuedBytes);
     if (this.queuedBytes <= LONG_BYTES) return true;
     onLongSent(this, piece.length);
     return this.#hasRoom();
@@ -194,7 +206,13 @@ class Http1Request implements WebRequest {
 
   /** If it returns false, `pump` is called later. */
   #hasRoom(): boolean {
+    if (this.#unreadRoom.isFull && this.#unreadBytes > 0) return false;
     return this.queuedBytes < QUEUE_BYTES_MAX && hasShare(this);
+  }
+
+  #setUnreadBytes(bytes: number): void {
+    this.#unreadRoom.onChange(this.#unreadBytes, bytes);
+    this.#unreadBytes = bytes;
   }
 
   end(): void {

@@ -30,6 +30,7 @@ import { supervise } from "./keepalive.ts";
 import { StreamCall } from "./stream-call.ts";
 import type { CallContext, Method, Transport, TransportOptions } from "./transport.ts";
 import { UnaryCall } from "./unary-call.ts";
+import { UnreadRoom } from "./unread-room.ts";
 import { contextOf, refusalOf, statusOnly } from "./wire.ts";
 
 /** How much a client may send before it has to wait: in one stream, and on a whole connection. */
@@ -84,12 +85,14 @@ class GrpcServer implements Transport {
   readonly #closings = new PacedWork(CLOSINGS_A_TURN);
   readonly #streams = new Set<StreamCall>();
   readonly #callRoom: CallRoom;
+  readonly #unreadRoom: UnreadRoom;
   #gateway: Promise<LoadedGateway> | null = null;
   #isClosing = false;
 
   constructor(options: TransportOptions) {
     this.#options = options;
     this.#callRoom = new CallRoom(options.callBytes ?? Infinity);
+    this.#unreadRoom = options.unreadRoom ?? new UnreadRoom(Infinity);
     this.#tlsServer = options.tls === null ? null : this.#tlsServerOf(options.tls);
   }
 
@@ -193,6 +196,7 @@ class GrpcServer implements Transport {
       headerBytesMax: HEADER_BYTES_MAX,
       reading: this.#reading,
       closings: this.#closings,
+      unreadRoom: this.#unreadRoom,
       onStream: (stream, headers) => this.#onStream(connection, stream, headers),
       onClose: () => this.#connections.delete(connection),
     });
@@ -255,7 +259,7 @@ class GrpcServer implements Transport {
     const { gateway: options, methods, maxMessageBytes, arrivalRoom, maxConcurrentStreams } = this.#options;
     if (options === undefined) throw new Error("There is no gateway.");
     const gateway = new Gateway(options, methods, maxMessageBytes, arrivalRoom, (call) => this.#begin(call));
-    const http1 = new Http1Server(maxConcurrentStreams, this.#reading, (request, work) =>
+    const http1 = new Http1Server(maxConcurrentStreams, this.#reading, this.#unreadRoom, (request, work) =>
       gateway.handle(request, work),
     );
     return { gateway, http1 };

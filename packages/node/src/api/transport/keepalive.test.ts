@@ -8,6 +8,7 @@ import { Connection } from "./h2/connection.ts";
 import { FLAG, TYPE, frameOf, settingsFrame } from "./h2/framing.ts";
 import { RawClient } from "./h2/raw-client.ts";
 import { SILENCE_MS, supervise } from "./keepalive.ts";
+import { UnreadRoom } from "./unread-room.ts";
 
 test("a connection whose client has answered one ping is closed when it does not answer a later one", async () => {
   const server = createServer().listen(0, "127.0.0.1");
@@ -22,6 +23,7 @@ test("a connection whose client has answered one ping is closed when it does not
     headerBytesMax: 1_000,
     reading: new SlicedReading(() => 0),
     closings: new PacedWork(1),
+    unreadRoom: new UnreadRoom(Infinity),
     onStream: () => undefined,
     onClose: () => undefined,
   });

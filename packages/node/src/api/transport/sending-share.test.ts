@@ -9,6 +9,7 @@ import { lines, open } from "../testing/web.ts";
 import { FRAME_BYTES_MAX } from "./h2/framing.ts";
 import { Stream } from "./h2/stream.ts";
 import { FIRST_BYTES, onLongSent, TURN_BYTES } from "./sending-share.ts";
+import { UnreadRoom } from "./unread-room.ts";
 
 const MEGABYTE = 1_000_000;
 
@@ -18,6 +19,7 @@ function fastStream() {
   const host = {
     sendWindow: Infinity,
     isFull: false,
+    unreadRoom: new UnreadRoom(Infinity),
     write: ({ length }: Buffer) => void (sent.bytes += length),
     nextBlock: (block: Buffer) => block,
     wait: () => undefined,

@@ -8,6 +8,7 @@ import type { TlsIdentity } from "../../security/tls.ts";
 import type { Answer as WebAnswer } from "../../telemetry/probes.ts";
 import type { Code, Status } from "../status.ts";
 import type { ArrivalRoom } from "./arrival-room.ts";
+import type { UnreadRoom } from "./unread-room.ts";
 
 export type CallContext = {
   /** A value of the request's metadata; the first if there are several. Names are in lower case. */
@@ -113,6 +114,8 @@ export type TransportOptions = {
   readonly arrivalRoom: ArrivalRoom;
   /** How much memory the open calls of all connections may take. Default: no limit. */
   readonly callBytes?: number;
+  /** For data that wait for clients. Default: no limit. */
+  readonly unreadRoom?: UnreadRoom;
   /** For one connection. */
   readonly maxConcurrentStreams: number;
   /** Without it, only gRPC is served. */

@@ -14,6 +14,7 @@ import type { Backend } from "../../server/backend.ts";
 import { compactedOf, eventsSince, Pace, revisionOf } from "../../store/index.ts";
 import type { Bytes, Slices, StoreState } from "../../store/index.ts";
 import type { ApiMember } from "../member.ts";
+import type { UnreadRoom } from "../transport/unread-room.ts";
 import type { Batch } from "./batch.ts";
 import { Dispatch } from "./dispatch.ts";
 import type { Encoding } from "./dispatch.ts";
@@ -27,6 +28,8 @@ import type { Group, Watcher } from "./watcher.ts";
 /** The amount of history that is read for one stream, and the amount that is sent, before it is the next stream's turn. */
 const SLICE_EVENTS_MAX = 1_000;
 const SLICE_BYTES_MAX = 1024 * 1024;
+/** The same while much waits for clients. Each of thousands of streams may keep its last slice. */
+const SMALL_SLICE_BYTES_MAX = 16 * 1024;
 
 /** Joined events have about this size. */
 const PIECE_BYTES = 64 * 1024;
@@ -38,6 +41,7 @@ export class WatchHub {
   readonly responses: EventResponses = new EventResponses();
   readonly #backend: Backend;
   readonly #encoding: Encoding;
+  readonly #unreadRoom: UnreadRoom;
   readonly #synced = new WatcherIndex();
   readonly #sessions = new Set<WatchSession>();
   /** Sessions with watchers that are behind and room to send; the first has waited longest. */
@@ -54,8 +58,9 @@ export class WatchHub {
   readonly #deliveries = new SlicedWork(() => this.#nextDelivery());
   readonly #catchingUp = new SlicedWork(() => this.#nextInLine());
 
-  constructor({ backend, limits, sharedBytes }: ApiMember) {
+  constructor({ backend, limits, sharedBytes, unreadRoom }: ApiMember) {
     this.#backend = backend;
+    this.#unreadRoom = unreadRoom;
     // Fragments have the size of a request at most.
     this.#encoding = { shared: sharedBytes, pieceBytes: Math.min(PIECE_BYTES, limits.maxRequestBytes) };
     this.#store = backend.store();
@@ -267,6 +272,7 @@ export class WatchHub {
     const store = this.#earlier.storeFor(from, this.#store);
     let last = revisionOf(store);
     const dispatch = new Dispatch(index, this.#encoding, (group) => firsts.get(group) ?? Infinity);
+    const bytesMax = this.#unreadRoom.isFull ? SMALL_SLICE_BYTES_MAX : SLICE_BYTES_MAX;
     let changes = 0;
     const isWanted = (key: Bytes): boolean => {
       changes += 1;
@@ -275,7 +281,7 @@ export class WatchHub {
     for (const part of eventsSince(store, from, isWanted, index.wantsPrevKvs)) {
       yield* dispatch.take(part);
       if (!part.isLast) yield;
-      else if (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= SLICE_BYTES_MAX) {
+      else if (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= bytesMax) {
         last = part.revision;
         break;
       }

@@ -129,6 +129,7 @@ export class WatchSession {
   }
 
   #takeReserve(watcher: Watcher, bytes: number): boolean {
+    if (this.#member.unreadRoom.isFull) return false;
     return this.#reserve !== null && !this.behind.has(watcher) && this.#reserve.take(watcher.id, bytes);
   }
 

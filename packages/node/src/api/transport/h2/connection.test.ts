@@ -17,6 +17,7 @@ import { Connection } from "./connection.ts";
 import { ERROR, FLAG, PREFACE, SETTING, TYPE, frameOf, numberFrame, settingsFrame, writeHead } from "./framing.ts";
 import { data, fieldsOf, headers, RawClient, requestBlock } from "./raw-client.ts";
 import { SlicedReading } from "../../../sockets/sliced-reading.ts";
+import { UnreadRoom } from "../unread-room.ts";
 
 const ECHO = "/test/Echo";
 const LATER = "/test/Later";
@@ -329,6 +330,7 @@ test("a stream that sends more than its window ends the connection", async () =>
       headerBytesMax: 1_000,
       reading: new SlicedReading(() => 0),
       closings: new PacedWork(1),
+      unreadRoom: new UnreadRoom(Infinity),
       onStream: (stream) => {
         stream.pause();
       },
@@ -357,6 +359,7 @@ test("the server stops reading from a client that does not read its answers", as
     headerBytesMax: 1_000,
     reading: new SlicedReading(() => 0),
     closings: new PacedWork(1),
+    unreadRoom: new UnreadRoom(Infinity),
     onStream: () => undefined,
     onClose: () => undefined,
   });

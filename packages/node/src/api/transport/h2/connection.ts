@@ -23,6 +23,7 @@ import { Output } from "./output.ts";
 import { PingLimit } from "./pings.ts";
 import type { PacedWork } from "../../../sockets/paced-work.ts";
 import type { SlicedReading } from "../../../sockets/sliced-reading.ts";
+import type { UnreadRoom } from "../unread-room.ts";
 import { Stream } from "./stream.ts";
 import type { StreamHost } from "./stream.ts";
 import { WaitingStreams } from "./waiting-streams.ts";
@@ -36,6 +37,7 @@ export type ConnectionOptions = {
   /** Shared by all connections. */
   readonly reading: SlicedReading;
   readonly closings: PacedWork;
+  readonly unreadRoom: UnreadRoom;
   /** A request has begun. The listener must be set before this returns. */
   readonly onStream: (stream: Stream, headers: Headers) => void;
   readonly onClose: () => void;
@@ -58,6 +60,7 @@ type OpenBlock = { readonly stream: number; readonly isEnd: boolean; readonly pi
 
 export class Connection implements StreamHost {
   sendWindow: number = WINDOW_BYTES;
+  readonly unreadRoom: UnreadRoom;
   readonly #socket: Socket;
   readonly #options: ConnectionOptions;
   readonly #output: Output;
@@ -87,7 +90,8 @@ export class Connection implements StreamHost {
   constructor(socket: Socket, options: ConnectionOptions) {
     this.#socket = socket;
     this.#options = options;
-    this.#output = new Output(socket, () => this.#waiting.pump());
+    this.unreadRoom = options.unreadRoom;
+    this.#output = new Output(socket, options.unreadRoom, () => this.#waiting.pump());
     this.#headers = new HpackReader(options.headerBytesMax);
     this.#receiveWindow = options.connectionWindowBytes;
     socket.setNoDelay(true);

@@ -11,6 +11,7 @@ import { FrameCutter, PREFACE, SETTING, TYPE, numberFrame, settingsFrame } from 
 import type { Frame } from "./framing.ts";
 import { data, headers } from "./raw-client.ts";
 import type { Stream } from "./stream.ts";
+import { UnreadRoom } from "../unread-room.ts";
 
 const MIB = 1024 * 1024;
 
@@ -36,6 +37,7 @@ class Line {
       headerBytesMax: 1024,
       reading: new SlicedReading(),
       closings: new PacedWork(1),
+      unreadRoom: new UnreadRoom(Infinity),
       onStream: (stream) => void this.#streams.push(stream),
       onClose: () => undefined,
     });

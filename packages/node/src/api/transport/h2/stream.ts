@@ -2,6 +2,7 @@
 
 import { PackedQueue } from "../packed-queue.ts";
 import { hasShare, LONG_BYTES, onLongSent } from "../sending-share.ts";
+import type { UnreadRoom } from "../unread-room.ts";
 import { ConnectionError, ERROR, FLAG, FRAME_BYTES_MAX, HEAD_BYTES, TYPE } from "./framing.ts";
 import { WINDOW_BYTES_MAX, frameOf, numberFrame, writeHead } from "./framing.ts";
 import type { ErrorCode } from "./framing.ts";
@@ -23,6 +24,7 @@ export type StreamHost = {
   sendWindow: number;
   /** Whether so much waits for the socket that no more should be added. */
   readonly isFull: boolean;
+  readonly unreadRoom: UnreadRoom;
   write(bytes: Buffer): void;
   /** The bytes for the block of headers or trailers that is written next. */
   nextBlock(block: Buffer): Buffer;
@@ -128,9 +130,9 @@ export class Stream {
   send(data: Buffer): boolean {
     if (this.#isClosed) return true;
     this.#queue.add(data);
-    this.#queuedBytes += data.length;
+    this.#setQueuedBytes(this.#queuedBytes + data.length);
     this.pump();
-    if (this.#queuedBytes < QUEUE_BYTES_MAX) return true;
+    if (this.#host.unreadRoom.isFull ? this.#queuedBytes === 0 : this.#queuedBytes < QUEUE_BYTES_MAX) return true;
     this.#isDrainDue = true;
     return false;
   }
@@ -179,13 +181,18 @@ export class Stream {
     this.#writeData(piece);
     this.#sendWindow -= piece.length;
     this.#host.sendWindow -= piece.length;
-    this.#queuedBytes -= piece.length;
+    this.#setQueuedBytes(this.#queuedBytes - piece.length);
     this.#sent += piece.length;
     if (this.#sent === first.length) {
       this.#sent = 0;
       this.#queue.take();
     }
     return HEAD_BYTES + piece.length;
+  }
+
+  #setQueuedBytes(bytes: number): void {
+    this.#host.unreadRoom.onChange(this.#queuedBytes, bytes);
+    this.#queuedBytes = bytes;
   }
 
   #writeBlock(block: Buffer, flags: number): void {
@@ -266,6 +273,7 @@ export class Stream {
     if (this.#isClosed) return;
     this.#isClosed = true;
     this.#queue.clear();
+    this.#setQueuedBytes(0);
     this.#host.consumed(this.#held);
     this.#held = 0;
     this.#host.closed(this);
