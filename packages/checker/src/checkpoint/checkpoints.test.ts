@@ -4,8 +4,10 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  readlinkSync,
   rmdirSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -215,6 +217,27 @@ test("a run that a limit ended goes on from its checkpoint, which is removed at 
   const second = await run(subject, { checkpoint });
   expect(countsOf(second)).toEqual(countsOf(await run(subject)));
   expect(readdirSync(folder).filter((file) => join(folder, file).startsWith(checkpoint.file))).toEqual([]);
+});
+
+test("a checkpoint is saved where its links lead, and they stay when it is removed", async () => {
+  const checkpoint = place();
+  mkdirSync(join(folder, "volume/links"), { recursive: true });
+  symlinkSync("volume/links", join(folder, "links"));
+  symlinkSync("../new/saved", join(folder, "volume/links/next"));
+  symlinkSync("links/next", checkpoint.file);
+  const there = (): readonly unknown[] => [readlinkSync(checkpoint.file), readdirSync(join(folder, "volume/new"))];
+  for (const depthMax of [2, 3]) {
+    await run(countingCluster(), { depthMax, checkpoint });
+    expect(there()).toEqual(["links/next", ["saved"]]);
+  }
+  expect(countsOf(await run(countingCluster(), { checkpoint }))).toEqual(countsOf(await run(countingCluster())));
+  expect(there()).toEqual(["links/next", []]);
+});
+
+test("a link that leads to itself is not replaced by a checkpoint", async () => {
+  const checkpoint = place();
+  symlinkSync(checkpoint.file, checkpoint.file);
+  await expect(run(countingCluster(), { checkpoint })).rejects.toThrow("the checkpoint can't be saved: ELOOP");
 });
 
 test("however little time it has, each run gets further than the one before", async () => {

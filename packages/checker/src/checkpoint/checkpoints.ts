@@ -13,7 +13,7 @@ import type { OrdersSeen } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { ImpureError } from "../values/purity.ts";
 import { readArrays, writeArrays } from "./file.ts";
-import { makeFolder, removeFiles } from "../folders.ts";
+import { linkTarget, makeFolder, realPlace, removeFiles } from "../folders.ts";
 
 /** The parts that must be the same when a search is continued, in words for a message. */
 export interface Identity {
@@ -97,9 +97,9 @@ export class Checkpoints {
     this.#saveMilliseconds = this.#savedAt - now;
   }
 
-  /** Removes the file, since the search has ended. @returns a sentence if that fails, else null */
+  /** Removes the file, since the search has ended. A link to it stays for the next search. @returns a sentence if that fails, else null */
   remove(): string | null {
-    return removeFiles(this.#place.file, false);
+    return removeFiles(realPlace(this.#place.file), false);
   }
 
   #write(now: number): void {
@@ -114,8 +114,9 @@ export class Checkpoints {
       search,
       seconds: this.secondsBefore + (now - this.#started) / 1000,
     };
-    makeFolder(dirname(this.#place.file));
-    writeArrays(this.#place.file, head, arrays);
+    const file = linkTarget(this.#place.file);
+    makeFolder(dirname(file));
+    writeArrays(file, head, arrays);
   }
 
   #load(): void {

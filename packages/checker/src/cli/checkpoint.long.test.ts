@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { existsSync, statSync } from "node:fs";
+import { existsSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
@@ -82,4 +82,30 @@ test("a checkpoint of other sources, parameters or seeds is refused, and so are 
   expect(await refused("grid.ts")).toEqual([EXIT.load, "differs in its sources"]);
   expect(await refused("counter.ts")).toEqual([EXIT.usage, "--checkpoint names one file"]);
   expect(await refused("grid.ts", "--workers", "2")).toEqual([EXIT.usage, "--checkpoint works with one worker only"]);
+});
+
+test("a search that ends before it can be saved says so", async () => {
+  const { stdout, code } = await workplace.check(
+    "run",
+    "counter.ts:holds",
+    "--max-states",
+    "1",
+    "--checkpoint",
+    "early",
+  );
+  expect([code, existsSync(join(workplace.folder, "early"))]).toEqual([EXIT.incomplete, false]);
+  expect(stdout).toMatch(/\nThe search ended before it could be saved in early, so the next run begins again.\n$/);
+});
+
+test.each(["--results", "--junit", "--trace"])("%s can't replace a checkpoint through a link", async (flag) => {
+  const [file, link] = [`file${flag}`, `link${flag}`];
+  workplace.write(file, "hours of work");
+  symlinkSync(file, join(workplace.folder, link));
+  for (const [checkpoint, output] of [
+    [link, file],
+    [file, link],
+  ] as const) {
+    const { code } = await workplace.check("run", "counter.ts:holds", "--checkpoint", checkpoint, flag, output);
+    expect([code, workplace.read(file)]).toEqual([EXIT.usage, "hours of work"]);
+  }
 });

@@ -8,6 +8,8 @@ interface Places {
   readonly disk: string | null;
   /** Whether the search could go on on a disk. */
   readonly mayUseDisk: boolean;
+  /** Whether the file of `--checkpoint` does not exist. */
+  readonly isUnsaved?: boolean;
 }
 
 /** Lines for the end of a report. */
@@ -18,7 +20,7 @@ export function continuationLines(
     notStored,
     generated,
   }: Pick<RunResult, "limit" | "notSaved" | "notStored"> & { readonly generated?: number },
-  { checkpoint, disk, mayUseDisk }: Places,
+  { checkpoint, disk, mayUseDisk, isUnsaved = false }: Places,
 ): readonly string[] {
   if (limit === null) return [];
   const full = limit === "disk" ? [`The folder ${disk} took no more: ${notStored}.`] : [];
@@ -29,6 +31,8 @@ export function continuationLines(
     return [...full, `${advice} --checkpoint FILE has saved what it found in memory.`];
   }
   if (generated === 0) return [`The search had not begun, so ${checkpoint} was not changed.`];
+  if (isUnsaved)
+    return [...full, `The search ended before it could be saved in ${checkpoint}, so the next run begins again.`];
   const condition =
     limit === "max-states" || limit === "max-depth"
       ? `With a higher --${limit}, the`

@@ -1,7 +1,7 @@
 import { readFileSync, statSync } from "node:fs";
-import { resolve } from "node:path";
 import { isScript } from "../catalog/catalog.ts";
 import { EXIT, UserError } from "../exit.ts";
+import { realPlace } from "../folders.ts";
 
 /** The flags that name a file to be replaced. */
 const FLAGS = ["trace", "html", "svg", "mermaid", "results", "junit"] as const;
@@ -38,7 +38,7 @@ export function rejectInputAsOutput(options: OutputFiles, command: string, words
 }
 
 function isSame(word: string | undefined, file: string): boolean {
-  return word !== undefined && resolve(word) === resolve(file);
+  return word !== undefined && realPlace(word) === realPlace(file);
 }
 
 function hasContent(file: string): boolean {

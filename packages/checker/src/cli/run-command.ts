@@ -1,5 +1,6 @@
 /** `quorate-check run` runs one or several specs with a full report. */
 
+import { existsSync } from "node:fs";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { errorText } from "@quorate/core/words";
 import { readManifest, selectIn } from "../catalog/catalog.ts";
@@ -10,6 +11,7 @@ import type { Setting } from "../catalog/settings.ts";
 import { hashOfSources } from "../catalog/sources.ts";
 import type { CheckpointPlace } from "../checkpoint/checkpoints.ts";
 import type { DiskPlace } from "../disk/disk-search.ts";
+import { removeLeftovers } from "../disk/search-folders.ts";
 import { drawingOf } from "../diagram/drawing.ts";
 import { judge, reasonOf, skipsReducedCounts } from "../expectation.ts";
 import type { Outcome } from "../expectation.ts";
@@ -88,6 +90,9 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
       settings.push({ selection, spec, setting: found, matrix });
     if (matrix !== undefined) rejectUnknownClaims(selection.files, spec);
   }
+  // They may fill the disk, which would then be refused.
+  if (options.disk !== undefined)
+    for (const text of removeLeftovers(options.disk)) plain.note(`quorate-check: ${text}`);
   // Opening the run replaces the files of earlier results.
   rejectOptions(plain, options, settings);
   const run = await ShardRun.open(plain, settings.map(workFor), options);
@@ -223,6 +228,7 @@ async function runOne(
   if (!isInTable) reportWhole(console, result, expect, outcome);
   const places = {
     checkpoint: place?.file ?? null,
+    isUnsaved: place !== null && !existsSync(place.file),
     disk: options.disk ?? null,
     mayUseDisk: options.disk === undefined && !isInOnePlace && limits.reduce === false && workers === 1,
   };

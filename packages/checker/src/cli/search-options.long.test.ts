@@ -3,6 +3,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
+import { isLocal } from "../disk/search-folders.ts";
 import { EXIT } from "../exit.ts";
 import { Workplace } from "../testing/workplace.ts";
 
@@ -66,6 +67,30 @@ test("with --disk and little memory, states go to files, the counts stay, and th
   const result = await resultOf("square.ts", "--disk", "spilled");
   expect(result).toMatchObject({ code: EXIT.ok, distinct: 10_000, generated: 20_001, depth: 199 });
   expect(readdirSync(join(workplace.folder, "spilled"))).toEqual(["kept"]);
+});
+
+test("with --disk, the files of a killed run are removed by the next one, or else named", async () => {
+  workplace.write("left/kept", "");
+  workplace.write(
+    "killed-square.ts",
+    `import { syncBuiltinESMExports } from "node:module";
+    import os from "node:os";
+    import { model, spec, value } from "@quorate/checker";
+    const [{ freemem }, answers] = [os, [200_000]];
+    os.freemem = () => answers.pop() ?? freemem();
+    syncBuiltinESMExports();
+    const up = (name) => (state) => ({ [name]: (state[name] + 1) % 100 });
+    const actions = (action) => ({ x: action(up("x")), y: action(up("y")) });
+    const always = { alive: ({ x, y }) => x + y < 198 || process.kill(process.pid, "SIGKILL") };
+    export default spec({ about: "A square.", build: () => model({ x: value(0), y: value(0) }, { actions, always }) });`,
+  );
+  const folder = join(workplace.folder, "left");
+  await workplace.check("run", "killed-square.ts", "--disk", "left");
+  const [, left = ""] = readdirSync(folder).sort();
+  expect(readdirSync(join(folder, left))).toContain("states");
+  const { stderr, code } = await workplace.check("run", "counter.ts:holds", "--disk", "left");
+  expect([code, stderr]).toEqual([EXIT.ok, expect.stringContaining(join("left", left))]);
+  expect(readdirSync(folder).sort()).toEqual(isLocal(folder) ? ["kept"] : ["kept", left]);
 });
 
 test("with --disk, a property of whole runs is still judged", async () => {

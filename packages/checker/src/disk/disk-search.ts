@@ -4,13 +4,13 @@
  * Disk instead of Main Memory in the Murphi Verifier" (1998).
  */
 
-import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import type { Explorer } from "../engine/explorer.ts";
 import { removeFiles } from "../folders.ts";
 import { ChunkFiles } from "./chunk-files.ts";
 import { DiskError, toDisk, withDisk, WriteError } from "./disk-errors.ts";
 import { KnownStates } from "./known-states.ts";
+import { makeSearchFolder } from "./search-folders.ts";
 
 export interface DiskPlace {
   /** An existing folder, in which the search makes one of its own. */
@@ -90,7 +90,7 @@ export class DiskSearch {
   }
 
   #begin(): void {
-    const folder = toDisk(() => mkdtempSync(join(this.#place.folder, "quorate-check-")));
+    const folder = toDisk(() => makeSearchFolder(this.#place.folder));
     this.#files = { folder, known: new KnownStates(join(folder, "states")), chunks: new ChunkFiles(folder) };
     try {
       this.#explorer.moveTo(this.#files.known, this.#files.chunks);
