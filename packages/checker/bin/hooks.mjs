@@ -22,7 +22,7 @@ function isModule({ url, format }) {
 
 /** The compiled modules by their sources, both as URLs. */
 let compiled = {};
-/** Gets the path of each file of the project that is imported. */
+/** Gets the path of each file that is imported, and that of its importer. */
 let port;
 
 export function initialize(data) {
@@ -50,12 +50,14 @@ function withDefault(url) {
   return { url: `data:text/javascript;base64,${btoa(source)}`, format: "module", shortCircuit: true };
 }
 
-function asModule(resolved, specifier) {
+const pathOf = (url = "") => (url.startsWith("file:") ? fileURLToPath(url) : null);
+
+function asModule(resolved, specifier, importer) {
   const url = compiled[resolved.url];
   if (url !== undefined) return { url, format: "module", shortCircuit: true };
   const source = resolved.url.replace(IN_OLDER_FORMAT, "");
   if (source !== resolved.url && isModule({ url: source })) return withDefault(resolved.url);
-  if (!isOwn(specifier) && isOfProject(resolved.url)) port.postMessage(fileURLToPath(resolved.url));
+  if (!isOwn(specifier) && resolved.url.startsWith("file:")) port.postMessage([pathOf(resolved.url), pathOf(importer)]);
   return isModule(resolved) ? { ...resolved, format: "module" } : resolved;
 }
 
@@ -97,7 +99,7 @@ export async function resolve(specifier, context, nextResolve) {
   let fault;
   for (const [name, from] of attemptsFor(specifier, context)) {
     try {
-      return asModule(await nextResolve(name, from), specifier);
+      return asModule(await nextResolve(name, from), specifier, context.parentURL);
     } catch (error) {
       fault = error;
     }
@@ -110,7 +112,7 @@ export function resolveSync(specifier, context, nextResolve) {
   let fault;
   for (const [name, from] of attemptsFor(specifier, context)) {
     try {
-      return asModule(nextResolve(name, from), specifier);
+      return asModule(nextResolve(name, from), specifier, context.parentURL);
     } catch (error) {
       fault = error;
     }

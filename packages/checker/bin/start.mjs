@@ -36,7 +36,7 @@ export async function start(beginning) {
     return urlOf(url);
   };
   importing.engine = engine;
-  importing.files = importedFiles;
+  importing.imports = importsSoFar;
   await import(urlOf(beginning));
 }
 
@@ -91,13 +91,13 @@ function specsIn(folder) {
   });
 }
 
-/** The hooks, which may run in another thread, send the paths of imported files here. */
+/** The hooks, which may run in another thread, send the paths of imported files and of their importers here. */
 const imported = new MessageChannel();
-const files = new Set();
+const imports = [];
 
-function importedFiles() {
-  for (let next; (next = receiveMessageOnPort(imported.port1));) files.add(next.message);
-  return [...files];
+function importsSoFar() {
+  for (let next; (next = receiveMessageOnPort(imported.port1));) imports.push(next.message);
+  return imports;
 }
 
 /** From now on, modules in TypeScript can be imported. */

@@ -4,6 +4,6 @@ export const importing: {
   urlOf: (source: string) => Promise<string>;
   /** The file with the engine as one script, see `engineSource`; null if there is none. */
   engine: () => Promise<string | null>;
-  /** The files outside of installed packages that were imported so far. Absent without the command's hooks. */
-  files?: () => readonly string[];
+  /** The files that were imported so far, each with its importer if that is a file. Absent without the command's hooks. */
+  imports?: () => readonly (readonly [file: string, importer: string | null])[];
 } = { urlOf: (source) => Promise.resolve(source), engine: () => Promise.resolve(null) };

@@ -1,6 +1,5 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -11,7 +10,7 @@ import { EXIT, UserError } from "../exit.ts";
 import { FINDING } from "../mutants/compile.ts";
 import { hashesOf } from "./file-hashes.ts";
 import type { FileHashes } from "./file-hashes.ts";
-import { loadedFiles } from "./loaded-files.ts";
+import { loadedFiles, loadedPackageFiles } from "./loaded-files.ts";
 import { AS_IN_NODE } from "./resolving.ts";
 import { isInstalled } from "./shipped.ts";
 
@@ -78,7 +77,8 @@ export async function readSources(
     const inputs = Object.values(bundle.metafile.outputs).flatMap((output) => Object.entries(output.inputs));
     const bundled = new Set(inputs.flatMap(([file, { bytesInOutput }]) => (bytesInOutput > 0 ? [resolve(file)] : [])));
     // esbuild does not follow computed names, and drops imports that a package declares to be without effect.
-    const others = (await loadedFiles()).filter((file) => !bundled.has(file));
+    const loaded = await loadedFiles();
+    const others = [...loaded, ...(await loadedPackageFiles(loaded))].filter((file) => !bundled.has(file));
     const texts = [bundle.outputFiles[0]?.text ?? "", ...(await Promise.all(others.map(codeIn))).sort()];
     const own = [...Object.keys(bundle.metafile.inputs), ...others].filter((file) => !isInstalled(resolve(file)));
     return { hash: createHash("sha256").update(texts.join("\0")).digest("hex"), files: hashesOf(own) };
@@ -92,7 +92,8 @@ export async function readSources(
 
 /** Without comments, if it is a script. */
 async function codeIn(file: string): Promise<string> {
-  const text = await readFile(file, "utf8");
+  // A package may have more files than can be open at once.
+  const text = readFileSync(file, "utf8");
   const options = { loader: "default", sourcefile: file, minifyWhitespace: true, logLevel: "silent" } as const;
   return esbuild()
     .transform(text, options)

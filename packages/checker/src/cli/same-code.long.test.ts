@@ -100,6 +100,63 @@ test.for(IMPORTS)("a change counts in a module that is imported $way", async ({ 
   });
 });
 
+const REQUIRE = `import { createRequire } from "node:module"; const require = createRequire(import.meta.url);`;
+const MODULES = { "p/package.json": `{ "type": "module" }` };
+
+/** Their files are in `node_modules`. */
+const PACKAGES: readonly { readonly way: string; readonly head: string; readonly files: Files }[] = [
+  {
+    way: "by createRequire",
+    head: `${REQUIRE} const bad = require("p");`,
+    files: { "p/index.js": "module.exports = 99;" },
+  },
+  {
+    way: "by a computed name",
+    head: `const name = "p/index.js"; const { bad } = await import(name);`,
+    files: { "p/q.js": GOOD, "p/index.js": `export * from "./q.js";`, ...MODULES },
+  },
+  {
+    way: "by another package that computes its name",
+    head: `import bad from "q";`,
+    files: {
+      "p/index.js": "module.exports = 99;",
+      "q/index.js": `const name = "p"; module.exports = require(name);`,
+      "q/package.json": "{}",
+      "p/package.json": "{}",
+    },
+  },
+  {
+    way: "for an effect that it denies",
+    head: `import "p/index.js"; const { bad } = globalThis;`,
+    files: { "p/index.js": "globalThis.bad = 99;", "p/package.json": `{ "type": "module", "sideEffects": false }` },
+  },
+  {
+    way: "by a condition that only Node has",
+    head: `import { bad } from "p";`,
+    files: {
+      "p/p.js": GOOD,
+      "p/q.js": GOOD,
+      "p/package.json": `{ "type": "module", "exports": { "node-addons": "./p.js", "default": "./q.js" } }`,
+    },
+  },
+];
+
+test.for(PACKAGES)("a change counts in a package that is loaded $way", async ({ head, files }) => {
+  const installed = Object.entries(files).map(([name, text]) => [`node_modules/${name}`, text] as const);
+  const file = installed[0]?.[0] ?? "";
+  const { at, check } = project({ ...Object.fromEntries(installed), "own/a/spec.ts": specWith(head) });
+  for (const depth of [4, 5])
+    expect(await check(`run a --checkpoint saved --max-depth ${depth}`)).toMatchObject({ code: EXIT.incomplete });
+  await check("run a --shard 1/2 --results 1.json");
+
+  at.write(file, at.read(file).replace("99", "2"));
+
+  const refused = { code: EXIT.load, stderr: expect.stringContaining("sources") };
+  expect(await check("run a --checkpoint saved")).toMatchObject(refused);
+  await check("run a --shard 2/2 --results 2.json");
+  expect(await at.check("merge", "1.json", "2.json")).toMatchObject(refused);
+});
+
 test.for([
   ["a module", `import { c } from "../../c.ts";`],
   ["a module in the older format", `import c from "../../c.cjs";`],
