@@ -116,3 +116,8 @@ function merged(...files: readonly string[]): { readonly code: number; readonly 
     write.mockRestore();
   }
 }
+
+test("the seed that found the last new value is printed as --seed takes it", async () => {
+  const { stdout } = await workplace.check("simulate", "counter.ts", "--runs", "1", "--seed", "12345");
+  expect(stdout).toMatch(/\n {2}counter +4 +12345\n/);
+});

@@ -83,7 +83,7 @@ function unknownText(kind: PropertyKind): string {
 
 /** Prints how many values each part had, and when the last new one was found: long ago means that little is left to find. */
 function reportCoverage(console: Console, { coverage }: SimulationResult): void {
-  const rows = coverage.map(({ part, values, lastNewRun }) => [part, count(values), count(lastNewRun)]);
+  const rows = coverage.map(({ part, values, lastNewRun }) => [part, count(values), String(lastNewRun)]);
   const header = ["part of the state", "values", "last new one with seed"];
   const widths = header.map((title, column) =>
     rows.reduce((width, row) => Math.max(width, row[column]?.length ?? 0), title.length),

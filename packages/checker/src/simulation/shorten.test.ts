@@ -70,3 +70,38 @@ test.each([
   expect(runs.path.length).toBeGreaterThan(11);
   expect(shortened(system, runs.path, runs.fault)).toHaveLength(11);
 });
+
+test("a path loses the steps that lead back to a state, also if no single one can be left out", () => {
+  const system = systemOf(
+    model(
+      { hour: value(0) },
+      {
+        actions: (action) => ({ tick: action(({ hour }) => ({ hour: (hour + 1) % 5 })) }),
+        step: { goesOn: (before, after) => after.hour > before.hour },
+      },
+    ),
+  );
+  const runs = new Runs(system, 1_000, 1);
+  while (runs.fault === null) runs.advance();
+  // The last step counts, although it leads back.
+  expect(shortened(system, runs.path, runs.fault)).toEqual(runs.path);
+
+  const ringing = systemOf(
+    model(
+      { hour: value(0), rings: value(false) },
+      {
+        actions: (action) => ({
+          tick: action(({ hour }) => ({ hour: (hour + 1) % 5 })),
+          ring: action(({ hour }) => (hour === 1 ? { rings: true } : undefined)),
+        }),
+        always: { isSilent: ({ rings }) => !rings },
+      },
+    ),
+  );
+  const lengths = Array.from({ length: 30 }, (_, seed) => {
+    const ringingRuns = new Runs(ringing, 1_000, seed);
+    while (ringingRuns.fault === null) ringingRuns.advance();
+    return shortened(ringing, ringingRuns.path, ringingRuns.fault).length;
+  });
+  expect(new Set(lengths)).toEqual(new Set([3]));
+});

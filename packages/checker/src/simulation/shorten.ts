@@ -20,7 +20,7 @@ const TRIES_MAX = 3_000;
  */
 export function* shorterPaths(system: System, path: readonly Move[], fault: Fault): Generator<readonly Move[], void> {
   const goal = goalOf(fault);
-  let best = path;
+  let best = withoutLoops(path);
   let tries = 0;
   for (let size = best.length >> 1; size >= 1 && tries < TRIES_MAX;) {
     let isShorter = false;
@@ -29,7 +29,7 @@ export function* shorterPaths(system: System, path: readonly Move[], fault: Faul
       if (found === null || found.length >= best.length) {
         at += size;
       } else {
-        best = found;
+        best = withoutLoops(found);
         isShorter = true;
       }
       yield best;
@@ -37,6 +37,19 @@ export function* shorterPaths(system: System, path: readonly Move[], fault: Faul
     // One step less may make another one superfluous.
     if (!isShorter || size > 1) size >>= 1;
   }
+}
+
+/** Without the steps between two visits of a state. The last step stays, since it may be the fault. */
+function withoutLoops(path: readonly Move[]): readonly Move[] {
+  const keyOf = ({ lo, hi }: Move): string => `${lo} ${hi}`;
+  const lastVisits = new Map(path.slice(0, -1).map((move, index) => [keyOf(move), index]));
+  const kept: Move[] = [];
+  for (let at = 0; at < path.length; at++) {
+    const move = path[at] as Move;
+    kept.push(move);
+    at = Math.max(at, lastVisits.get(keyOf(move)) ?? at);
+  }
+  return kept;
 }
 
 /** The last of `shorterPaths`, for a caller that need not stop early. */

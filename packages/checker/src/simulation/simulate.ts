@@ -49,7 +49,7 @@ export interface SimulationProgress {
   readonly seconds: number;
 }
 
-/** How many different values a part of the state had, and the run that found the last of them. */
+/** How many different values a part of the state had, also in successors that were not chosen, and the run that found the last of them. */
 export interface Coverage {
   readonly part: string;
   readonly values: number;
