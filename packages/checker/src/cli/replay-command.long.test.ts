@@ -101,3 +101,25 @@ test("a run that now goes on beyond its trace, and still misses the goal, is not
   };
   expect([await codeWith(4), await codeWith(5)]).toEqual([EXIT.expectation, EXIT.ok]);
 });
+
+test("a run that a bound now cuts short is not said to be judged", async () => {
+  const source = (end: number): string => `
+    import { model, spec, value } from "@quorate/checker";
+    const build = () => model({ x: value(0) }, {
+      actions: (action) => ({ count: action(({ x }) => (x === 0 ? [{ x: 1 }, { x: -1 }] : x > 0 && x < ${end} ? { x: x + 1 } : undefined)) }),
+      fairness: "weak",
+      deadlock: "allowed",
+      constraint: ({ x }) => x < 3,
+      eventually: { done: ({ x }) => x < 0 },
+    });
+    export default spec({ about: "may miss its goal", parameters: {}, build });`;
+  workplace.write("cut.ts", source(2));
+  await workplace.check("run", "cut.ts", "--trace", "cut.json");
+  workplace.write("cut.ts", source(3));
+  const { stdout, code } = await workplace.check("replay", "cut.json");
+  expect([code, ...stdout.trimEnd().split("\n").slice(-2)]).toEqual([
+    EXIT.ok,
+    "done holds today in all runs that were judged.",
+    "Not judged for done: runs that go beyond the model's bounds.",
+  ]);
+});

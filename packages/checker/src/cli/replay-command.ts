@@ -18,6 +18,7 @@ import { Linker } from "../mutants/linker.ts";
 import { loadMutantSpec } from "../mutants/load-mutant.ts";
 import { misfitText } from "../refinement/text.ts";
 import { reportSteps, reportTrace } from "../report/text.ts";
+import { unjudgedNotes } from "../report/unjudged.ts";
 import { isAboutRuns, levelsTo, PROPERTY_KINDS } from "../properties.ts";
 import { open } from "../run.ts";
 import type { Progress, PropertyResult } from "../run.ts";
@@ -138,7 +139,11 @@ async function searchAgain(
     );
     return EXIT.incomplete;
   }
-  console.report(console.colors.green(`${property} holds today in all ${traces}.`));
+  const notes = unjudgedNotes(result);
+  console.report(
+    console.colors.green(`${property} holds today in all ${traces}${notes.length === 0 ? "" : " that were judged"}.`),
+  );
+  for (const note of notes) console.report(note);
   return EXIT.ok;
 }
 
