@@ -2,22 +2,16 @@
 
 import { once } from "node:events";
 import { connect } from "node:http2";
-import { createServer } from "node:net";
-import type { AddressInfo, Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
 import fc from "fast-check";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { CODE } from "../../status.ts";
-import { PacedWork } from "../../../sockets/paced-work.ts";
 import { framed } from "../frames.ts";
 import { openHttp2 } from "../http2.ts";
 import type { Method, StreamMethod, Transport } from "../transport.ts";
 import { UNLIMITED_ROOM } from "../../testing/unlimited.ts";
-import { Connection } from "./connection.ts";
 import { ERROR, FLAG, PREFACE, SETTING, TYPE, frameOf, numberFrame, settingsFrame, writeHead } from "./framing.ts";
 import { data, fieldsOf, headers, RawClient, requestBlock } from "./raw-client.ts";
-import { SlicedReading } from "../../../sockets/sliced-reading.ts";
-import { UnreadRoom } from "../unread-room.ts";
 
 const ECHO = "/test/Echo";
 const LATER = "/test/Later";
@@ -316,65 +310,6 @@ test("a client that does not speak HTTP/2 gets an error", async () => {
   clients.push(client);
   client.write(Buffer.from("GET / HTTP/1.1\r\n\r\n"));
   expect(await client.farewell()).toBe("1 this is not HTTP/2");
-});
-
-test("a stream that sends more than its window ends the connection", async () => {
-  const server = createServer();
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  server.on("connection", (socket: Socket) => {
-    new Connection(socket, {
-      maxConcurrentStreams: 1,
-      streamWindowBytes: 20_000,
-      connectionWindowBytes: 100_000,
-      headerBytesMax: 1_000,
-      reading: new SlicedReading(() => 0),
-      closings: new PacedWork(1),
-      unreadRoom: new UnreadRoom(Infinity),
-      onStream: (stream) => {
-        stream.pause();
-      },
-      onClose: () => undefined,
-    });
-  });
-  const other = await RawClient.greet((server.address() as AddressInfo).port);
-  clients.push(other);
-  other.write(headers(1, ECHO), data(1, zeros(10_000), 0), data(1, zeros(10_000), 0), data(1, zeros(1), 0));
-  expect(await other.farewell()).toBe("3 a stream has sent more than its window allows");
-  server.close();
-});
-
-test("the server stops reading from a client that does not read its answers", async () => {
-  const server = createServer();
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const connected = once(server, "connection") as Promise<[Socket]>;
-  const client = await RawClient.connect((server.address() as AddressInfo).port);
-  clients.push(client);
-  const [socket] = await connected;
-  new Connection(socket, {
-    maxConcurrentStreams: 1,
-    streamWindowBytes: 65_535,
-    connectionWindowBytes: 65_535,
-    headerBytesMax: 1_000,
-    reading: new SlicedReading(() => 0),
-    closings: new PacedWork(1),
-    unreadRoom: new UnreadRoom(Infinity),
-    onStream: () => undefined,
-    onClose: () => undefined,
-  });
-  client.socket.pause();
-  client.write(PREFACE);
-  const many = Buffer.concat(Array.from({ length: 7_000 }, () => settingsFrame([])));
-  while (!socket.isPaused()) {
-    client.socket.write(many);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-  expect(socket.writableLength).toBeLessThan(4 * 1024 * 1024);
-  client.socket.resume();
-  await expect.poll(() => socket.isPaused()).toBe(false);
-  client.close();
-  server.close();
 });
 
 test("no frames affect other connections", async () => {

@@ -16,6 +16,7 @@ import {
   unpadded,
 } from "./framing.ts";
 import type { ErrorCode, Frame } from "./framing.ts";
+import { HeaderBlocks, PRIORITY_BYTES } from "./header-blocks.ts";
 import { HpackReader, TABLE_BYTES_MAX, withEmptyTable } from "./hpack.ts";
 import type { Headers } from "./hpack.ts";
 import { HpackError } from "./hpack-error.ts";
@@ -52,11 +53,7 @@ const FAREWELL_MS = 1_000;
 const BEGUN_BYTES_MAX = 4 * 1024 * 1024;
 /** The client gets its window back in so many parts. With two, a distant one could send only half of it in each round trip. */
 const WINDOW_PARTS = 16;
-const PRIORITY_BYTES = 5;
 const PING_BYTES = 8;
-
-/** An incomplete block of headers. */
-type OpenBlock = { readonly stream: number; readonly isEnd: boolean; readonly pieces: Buffer[]; bytes: number };
 
 export class Connection implements StreamHost {
   sendWindow: number = WINDOW_BYTES;
@@ -65,6 +62,7 @@ export class Connection implements StreamHost {
   readonly #options: ConnectionOptions;
   readonly #output: Output;
   readonly #cutter = new FrameCutter();
+  readonly #blocks: HeaderBlocks;
   readonly #headers: HpackReader;
   readonly #pings = new PingLimit();
   readonly #streams = new InFlight<Stream>();
@@ -76,7 +74,6 @@ export class Connection implements StreamHost {
   #lastStream = 0;
   #preface: Buffer = Buffer.alloc(0);
   #isGreeted = false;
-  #block: OpenBlock | null = null;
   /** The client has reduced its table for headers. The next block must confirm that, although we use none: section 4.3.1. */
   #isTableSizeDue = false;
   /** The initial send window of new streams. */
@@ -92,6 +89,7 @@ export class Connection implements StreamHost {
     this.#options = options;
     this.unreadRoom = options.unreadRoom;
     this.#output = new Output(socket, options.unreadRoom, () => this.#waiting.pump());
+    this.#blocks = new HeaderBlocks(options.headerBytesMax, (id, block, isEnd) => this.#onBlock(id, block, isEnd));
     this.#headers = new HpackReader(options.headerBytesMax);
     this.#receiveWindow = options.connectionWindowBytes;
     socket.setNoDelay(true);
@@ -254,18 +252,16 @@ export class Connection implements StreamHost {
 
   /** Handles a frame. Returns whether to continue with the next one. */
   #take(frame: Frame): boolean {
-    if (this.#block !== null && (frame.type !== TYPE.continuation || frame.stream !== this.#block.stream)) {
-      throw new ConnectionError(ERROR.protocol, "a block of headers was interrupted");
-    }
+    this.#blocks.demandInOrder(frame);
     switch (frame.type) {
       case TYPE.data:
         this.#onData(frame);
         break;
       case TYPE.headers:
-        this.#onHeaders(frame);
+        this.#blocks.onHeaders(frame);
         break;
       case TYPE.continuation:
-        this.#onContinuation(frame);
+        this.#blocks.onContinuation(frame);
         break;
       case TYPE.rstStream:
         this.#demandLength(frame, 4);
@@ -309,28 +305,6 @@ export class Connection implements StreamHost {
     if (stream === null) return this.consumed(bytes);
     stream.onData(unpadded(frame), bytes);
     if ((frame.flags & FLAG.endStream) !== 0) stream.onEnd();
-  }
-
-  #onHeaders(frame: Frame): void {
-    const unpacked = unpadded(frame);
-    const block = (frame.flags & FLAG.priority) === 0 ? unpacked : unpacked.subarray(PRIORITY_BYTES);
-    const isEnd = (frame.flags & FLAG.endStream) !== 0;
-    if ((frame.flags & FLAG.endHeaders) !== 0) return this.#onBlock(frame.stream, block, isEnd);
-    this.#block = { stream: frame.stream, isEnd, pieces: [Buffer.from(block)], bytes: block.length };
-  }
-
-  #onContinuation({ flags, stream, payload }: Frame): void {
-    const open = this.#block;
-    if (open === null) throw new ConnectionError(ERROR.protocol, "there is no block of headers to continue");
-    open.pieces.push(Buffer.from(payload));
-    open.bytes += payload.length;
-    // Empty pieces cost something too.
-    if (open.bytes > this.#options.headerBytesMax || open.pieces.length > CONTINUATIONS_MAX) {
-      throw new ConnectionError(ERROR.enhanceYourCalm, "there are too many headers");
-    }
-    if ((flags & FLAG.endHeaders) === 0) return;
-    this.#block = null;
-    this.#onBlock(stream, Buffer.concat(open.pieces), open.isEnd);
   }
 
   /** Every block must be decoded, even if it is not used, since later blocks may refer to its fields. */
@@ -399,6 +373,3 @@ export class Connection implements StreamHost {
     this.#waiting.pump();
   }
 }
-
-/** Far more than the allowed size of headers needs. */
-const CONTINUATIONS_MAX = 32;
