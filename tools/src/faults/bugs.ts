@@ -14,7 +14,7 @@ const TRIES = 3;
 const SECONDS = 120;
 
 /** The faults that reveal these bugs. */
-export function faultsFor(plants: readonly Plant[]): readonly FaultName[] {
+function faultsFor(plants: readonly Plant[]): readonly FaultName[] {
   return FAULT_NAMES.filter((name) => plants.some(({ faults }) => faults.some(({ type }) => type === name)));
 }
 
