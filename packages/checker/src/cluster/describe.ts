@@ -1,6 +1,8 @@
 import type { Plain, Signature } from "@quorate/core";
 import type { Cursor } from "../engine/frontier.ts";
-import type { Part, StateDescription } from "../engine/system.ts";
+import { bagPart, slotPart } from "../engine/parts.ts";
+import type { Part } from "../engine/parts.ts";
+import type { StateDescription } from "../engine/system.ts";
 import type { Table } from "../engine/table.ts";
 import type { Envelope } from "./cluster.ts";
 import type { Local } from "./local.ts";
@@ -36,12 +38,23 @@ export function describeCluster(system: ClusterSystem, cursor: Cursor): StateDes
 }
 
 /** The parts whose number of values depends on the protocol: nodes, messages and histories, by the names in traces. */
-export function partsOf({ nodeNames, outcomes, observers }: ClusterSystem): readonly Part[] {
+export function partsOf(system: ClusterSystem): readonly Part[] {
+  const { nodeNames, outcomes, observers, historyAt } = system;
   return [
-    ...nodeNames.map((name, node): Part => ({ name: `nodes.${name}`, values: localsOf(outcomes, node) })),
-    { name: "network", values: outcomes.envelopes },
-    ...observers.map(({ name, table }): Part => ({ name: `history.${name}`, values: table })),
+    ...nodeNames.map((name, node) => slotPart(`nodes.${name}`, localsOf(outcomes, node), node)),
+    networkOf(system),
+    ...observers.map(({ name, table }, index) => slotPart(`history.${name}`, table, historyAt + index)),
   ];
+}
+
+function networkOf({ links, linksAt, slots, outcomes }: ClusterSystem): Part {
+  if (links === null) return bagPart("network", outcomes.envelopes, slots);
+  const read: Part["read"] = ({ words, at }, onValue) => {
+    for (let link = 0; link < links.count; link++) {
+      for (const envelope of links.envelopes(link, words[at + linksAt + link] as number)) onValue(envelope);
+    }
+  };
+  return { name: "network", values: outcomes.envelopes, read };
 }
 
 function localsOf({ locals }: Outcomes, node: number): Part["values"] {

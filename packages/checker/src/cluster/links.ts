@@ -51,6 +51,11 @@ export class Links {
     return this.#link(link).tail(queue);
   }
 
+  /** All messages of a queue. */
+  envelopes(link: number, queue: number): readonly number[] {
+    return this.#link(link).envelopes(queue);
+  }
+
   #link(link: number): Link {
     return this.#links[link] as Link;
   }
@@ -63,6 +68,7 @@ class Link {
   readonly #appended = new PairMap(64);
   readonly #heads = new IdMap();
   readonly #tails = new IdMap();
+  readonly #contents: (readonly number[] | undefined)[] = [];
 
   constructor(from: string, to: string, envelopes: Table<Envelope<Signature>>, hasher: Hasher) {
     this.table = new Table(JSON.stringify(["link", from, to]), hasher);
@@ -85,6 +91,12 @@ class Link {
     const head = this.#envelopes.intern(this.table.value(queue)[0] as Envelope<Signature>);
     this.#heads.set(queue, head);
     return head;
+  }
+
+  envelopes(queue: number): readonly number[] {
+    return (this.#contents[queue] ??= Array.from(this.table.value(queue), (envelope) =>
+      this.#envelopes.find(envelope),
+    ));
   }
 
   tail(queue: number): number {

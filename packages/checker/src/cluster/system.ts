@@ -11,10 +11,10 @@ import { emptyCursor } from "../engine/system.ts";
 import { NO_NOTES, wake } from "../engine/notes.ts";
 import type { Cursor } from "../engine/frontier.ts";
 import { ABSENT } from "../engine/pair-map.ts";
+import type { Part } from "../engine/parts.ts";
 import type {
   ActionDescription,
   FingerprintedCursor,
-  Part,
   Predicate,
   Sink,
   StateDescription,

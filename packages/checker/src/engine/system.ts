@@ -11,6 +11,7 @@ import type { MissingFields } from "../values/missing-fields.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { Cursor } from "./frontier.ts";
 import { Notes } from "./notes.ts";
+import type { Part } from "./parts.ts";
 
 /** The timers that a spec names, and those that nodes have set so far. */
 export interface TimerUse {
@@ -131,12 +132,6 @@ export interface ActionDescription {
 
 /** A state for reports: its parts by name. Parts may be nested once, as the nodes of a cluster are. */
 export type StateDescription = { readonly [variable: string]: Plain };
-
-/** All values that one part of the state has had so far, by number. */
-export interface Part {
-  readonly name: string;
-  readonly values: { readonly size: number; value(index: number): unknown };
-}
 
 /** The values that a system has computed and its states refer to. A checkpoint keeps it beside the search. */
 export interface SystemMemory {

@@ -2,10 +2,10 @@
 
 import type { Cursor } from "../engine/frontier.ts";
 import { NO_NOTES } from "../engine/notes.ts";
+import type { Part } from "../engine/parts.ts";
 import type {
   ActionDescription,
   FingerprintedCursor,
-  Part,
   Predicate,
   RunProperty,
   Sink,

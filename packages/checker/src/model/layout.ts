@@ -1,7 +1,9 @@
 /** The positions of a model's variables in a state's words. */
 
 import type { Plain } from "@quorate/core";
-import type { Part, SystemMemory } from "../engine/system.ts";
+import { bagPart, slotPart } from "../engine/parts.ts";
+import type { Part } from "../engine/parts.ts";
+import type { SystemMemory } from "../engine/system.ts";
 import { Table } from "../engine/table.ts";
 import type { Hasher } from "../values/hash.ts";
 import type { Model } from "./model.ts";
@@ -48,16 +50,14 @@ export class Layout {
   /** The variables and the keys of functions, each with its values. All sets are one part. */
   get parts(): readonly Part[] {
     const sets = this.places.flatMap(({ kind, name }) => (kind === "set" ? [name] : []));
+    const inSlot = (name: string, slot: number): Part => slotPart(name, this.table(slot), slot);
     return [
       ...this.places.flatMap((place): readonly Part[] => {
         if (place.kind === "set") return [];
-        if (place.kind === "value") return [{ name: place.name, values: this.table(place.slot) }];
-        return place.keys.map((key, index) => ({
-          name: `${place.name}.${key}`,
-          values: this.table(place.slot + index),
-        }));
+        if (place.kind === "value") return [inSlot(place.name, place.slot)];
+        return place.keys.map((key, index) => inSlot(`${place.name}.${key}`, place.slot + index));
       }),
-      ...(sets.length > 0 ? [{ name: sets.join(", "), values: this.elements }] : []),
+      ...(sets.length > 0 ? [bagPart(sets.join(", "), this.elements, this.slots)] : []),
     ];
   }
 

@@ -10,10 +10,10 @@ import { named } from "../engine/named.ts";
 import { Tuples } from "../engine/tuples.ts";
 import { isInBag } from "../engine/reads.ts";
 import { Recorder } from "../engine/recorder.ts";
+import type { Part } from "../engine/parts.ts";
 import type {
   ActionDescription,
   FingerprintedCursor,
-  Part,
   Predicate,
   Sink,
   StateDescription,

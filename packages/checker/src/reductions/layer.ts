@@ -1,8 +1,8 @@
 import type { Cursor } from "../engine/frontier.ts";
+import type { Part } from "../engine/parts.ts";
 import type {
   ActionDescription,
   FingerprintedCursor,
-  Part,
   Predicate,
   RunProperty,
   Sink,

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
-import type { Part } from "../engine/system.ts";
+import type { Part } from "../engine/parts.ts";
 import { varietyOf } from "./variety.ts";
 
 const part = (name: string, values: readonly unknown[]): Part => ({
   name,
   values: { size: values.length, value: (index) => values[index] },
+  read: () => undefined,
 });
 
 test("the parts and fields with most values come first, and constants are left out", () => {

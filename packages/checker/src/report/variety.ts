@@ -1,7 +1,7 @@
 /** Which parts of the state vary most. When a state space is too large, this shows what to bound. */
 
 import { createHash } from "node:crypto";
-import type { Part } from "../engine/system.ts";
+import type { Part } from "../engine/parts.ts";
 import { encode } from "../values/encode.ts";
 
 /** How many different values a part of the state had. */

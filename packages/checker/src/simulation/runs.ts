@@ -8,6 +8,7 @@ import { VisitedSet } from "../engine/visited-set.ts";
 import type { PropertyId } from "../properties.ts";
 import { enter } from "../trace/trace.ts";
 import { EvaluationError, ImpureError } from "../values/purity.ts";
+import { CoverageLog } from "./coverage.ts";
 import { RandomStep } from "./random-step.ts";
 import type { Move } from "./path.ts";
 
@@ -28,6 +29,7 @@ export class Runs {
   path: Move[] = [];
   /** The path to the first state found in which each `sometimes` property holds. */
   readonly reached: Map<string, readonly Move[]> = new Map();
+  readonly coverage: CoverageLog;
   readonly #system: System;
   readonly #stepsMax: number;
   readonly #seed: number;
@@ -42,6 +44,7 @@ export class Runs {
 
   /** @param seed of the first run; each further one has the next number */
   constructor(system: System, stepsMax: number, seed: number) {
+    this.coverage = new CoverageLog(system.parts);
     this.#system = system;
     this.#stepsMax = stepsMax;
     this.#seed = seed;
@@ -113,6 +116,7 @@ export class Runs {
     const { words, length, lo, hi, action, detail } = chosen;
     this.path.push({ action, detail, lo, hi });
     move(system.to, chosen);
+    if (!this.#visited.has(lo, hi)) this.coverage.note(chosen, this.seed);
     if (!isInitial) {
       if (broken !== null) return this.#violate({ kind: "step", name: broken, isOfNode: true });
       const step = firstFalse(system.step);

@@ -221,6 +221,6 @@ test("a timer that only longer runs set is not taken for a misspelt one", async 
     simulate(cluster({ nodes: { a: { protocol, config: null } }, clients, timeouts }), { runsMax: 1, stepsMax: 1 });
   const { coverage, ...counts } = await briefly({ heartbeat: 1 });
   expect(counts).toMatchObject({ runs: 1, steps: 1, distinct: 2 });
-  expect(coverage.find(({ part }) => part === "nodes.a")?.values).toBeLessThan(5);
+  expect(coverage.find(({ part }) => part === "nodes.a")?.values).toBe(2);
   await expect(briefly({ hartbeat: 1 })).rejects.toThrow("names hartbeat, a timer that no node sets");
 });

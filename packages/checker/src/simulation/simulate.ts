@@ -7,7 +7,7 @@ import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { prepare } from "../before-search.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { strayTimeout } from "../cluster/timers.ts";
-import type { Part, System } from "../engine/system.ts";
+import type { System } from "../engine/system.ts";
 import { isHeapFull } from "../heap.ts";
 import type { Model } from "../model/model.ts";
 import { oddOptionsOf } from "../odd-options.ts";
@@ -24,6 +24,7 @@ import { successorsOf } from "../trace/trace.ts";
 import type { Trace } from "../trace/trace.ts";
 import { Turns, watchdogFor } from "../watchdog.ts";
 import type { Watchdog } from "../watchdog.ts";
+import type { Coverage } from "./coverage.ts";
 import { traceOfPath } from "./path.ts";
 import type { Move } from "./path.ts";
 import { Runs } from "./runs.ts";
@@ -47,13 +48,6 @@ export interface SimulationProgress {
   /** The number of different states seen. */
   readonly distinct: number;
   readonly seconds: number;
-}
-
-/** How many different values a part of the state had, also in successors that were not chosen, and the run that found the last of them. */
-export interface Coverage {
-  readonly part: string;
-  readonly values: number;
-  readonly lastNewRun: number;
 }
 
 export interface SimulationResult extends SimulationProgress {
@@ -103,7 +97,6 @@ export async function simulateWith(
   const { prepared } = await prepare(subject, { started, limits: {}, signal });
   const system = open(prepared, undefined);
   const runs = new Runs(system, stepsMax, seed);
-  const coverage = new CoverageLog(system);
   const progress = (): SimulationProgress => ({
     runs: runs.count,
     steps: runs.steps,
@@ -113,11 +106,7 @@ export async function simulateWith(
   const isOver = (): boolean => runs.fault !== null || runs.count >= runsMax;
   const work = (): void => {
     const end = performance.now() + TURN_MILLISECONDS;
-    while (!isOver() && performance.now() < end) {
-      const before = runs.count;
-      runs.advance();
-      if (runs.count > before) coverage.note(seed + before);
-    }
+    while (!isOver() && performance.now() < end) runs.advance();
   };
   let late: string | null = null;
   // However little time there is, the first run takes a step if it has one.
@@ -133,7 +122,6 @@ export async function simulateWith(
     late = watchdog(() => assertCanBegin(system));
   }
   if (late !== null) runs.onLate(late);
-  coverage.note(runs.seed);
   const misspelt = runs.fault === null ? await strayTimerOf(system, watchdog) : null;
   if (misspelt !== null) throw new SubjectError(misspelt, true);
   const { fault, path } = runs;
@@ -153,7 +141,7 @@ export async function simulateWith(
     properties,
     failure: fault?.type === "failed" ? { error: fault.error, trace: trace ?? [] } : null,
     found: fault === null ? null : { seed: runs.seed, steps: path.length - 1 },
-    coverage: coverage.entries,
+    coverage: runs.coverage.entries,
   };
 }
 
@@ -247,33 +235,4 @@ function propertiesOf(
       return { name, kind: "sometimes", verdict: path === undefined ? "unknown" : "reached", trace: shown };
     }),
   ];
-}
-
-/** Notes after each run which parts of the state had new values in it. */
-class CoverageLog {
-  readonly #parts: readonly Part[];
-  readonly #sizes: number[];
-  readonly #lastNewRuns: number[];
-
-  constructor({ parts }: System) {
-    this.#parts = parts;
-    this.#sizes = parts.map(() => 0);
-    this.#lastNewRuns = parts.map(() => 0);
-  }
-
-  note(run: number): void {
-    for (const [index, { values }] of this.#parts.entries()) {
-      if (values.size === this.#sizes[index]) continue;
-      this.#sizes[index] = values.size;
-      this.#lastNewRuns[index] = run;
-    }
-  }
-
-  get entries(): readonly Coverage[] {
-    return this.#parts.map(({ name }, index) => ({
-      part: name,
-      values: this.#sizes[index] ?? 0,
-      lastNewRun: this.#lastNewRuns[index] ?? 0,
-    }));
-  }
 }
