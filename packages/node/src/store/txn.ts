@@ -4,6 +4,7 @@ import { InvariantViolation } from "@quorate/core";
 import { holds } from "./compare.ts";
 import { deleteMany } from "./deletions.ts";
 import { writesTwice } from "./duplicates.ts";
+import { keepsAllFound, KeptReads } from "./kept-reads.ts";
 import { committed, deleteAll, draftOf, keyOf, putKey } from "./keys.ts";
 import type { Draft } from "./keys.ts";
 import { byLease } from "./orders.ts";
@@ -24,7 +25,8 @@ export function onPut(state: StoreState, op: PutOp): Applied {
 }
 
 export function* onDeleteRange(state: StoreState, op: DeleteRangeOp): Slices<Applied> {
-  return concluded(state, yield* writeDeleteRange(draftOf(state), op, new Pace()));
+  const kept = new KeptReads();
+  return concluded(state, yield* writeDeleteRange(draftOf(state), op, new Pace(), kept), kept);
 }
 
 /**
@@ -38,7 +40,10 @@ export function* onTxn(state: StoreState, op: TxnOp): Slices<Applied> {
   const pace = new Pace();
   const path = yield* pathOf(state, op, pace);
   const error = faultOf(state, path, putFault) ?? faultOf(state, path, rangeFault);
-  return error === null ? concluded(state, yield* writeAll(draftOf(state), path, pace)) : failed(state, error);
+  if (error !== null) return failed(state, error);
+  // Without changes it is not in the order, and the caller limits its memory.
+  const kept = mayWrite(op) ? new KeptReads() : new KeptReads(Infinity);
+  return concluded(state, yield* writeAll(draftOf(state), path, pace, kept), kept);
 }
 
 /** The result of one step of a draft, or why it failed. */
@@ -46,9 +51,10 @@ type Written =
   | { readonly ok: true; readonly draft: Draft; readonly value: OpResult }
   | { readonly ok: false; readonly error: StoreError };
 
-function concluded(before: StoreState, written: Written): Applied {
+function concluded(before: StoreState, written: Written, kept?: KeptReads): Applied {
   if (!written.ok) return failed(before, written.error);
   const state = committed(written.draft);
+  if (kept?.isOver === true) return failed(state, "answerTooLong");
   return { state, result: { ok: true, value: written.value, revision: state.revision } };
 }
 
@@ -122,11 +128,12 @@ function rangeFault(state: StoreState, op: SingleOp): StoreError | null {
   return op.type === "range" ? revisionFault(state, op.revision) : null;
 }
 
-function* writeAll(draft: Draft, { succeeded, ops }: Path, pace: Pace): Slices<Written> {
+function* writeAll(draft: Draft, { succeeded, ops }: Path, pace: Pace, kept: KeptReads): Slices<Written> {
   let last = draft;
   const responses: OpResult[] = [];
   for (const op of ops) {
-    const written: Written = op.type === "path" ? yield* writeAll(last, op, pace) : yield* write(last, op, pace);
+    const written: Written =
+      op.type === "path" ? yield* writeAll(last, op, pace, kept) : yield* write(last, op, pace, kept);
     if (!written.ok) return written;
     const sum = pace.onRead(op.type === "path" ? 0 : bytesSearched(last.state, rangeOf(op)), 0);
     if (sum !== null) yield sum;
@@ -140,14 +147,19 @@ function rangeOf(op: SingleOp): KeyRange {
   return op.type === "put" ? { key: op.key, rangeEnd: "" } : op;
 }
 
-function* write(draft: Draft, op: SingleOp, pace: Pace): Slices<Written> {
+/** Stands for a read that was left out. No client gets it. */
+const LEFT_OUT: OpResult = { type: "range", kvs: [], more: false, count: 0 };
+
+function* write(draft: Draft, op: SingleOp, pace: Pace, kept: KeptReads): Slices<Written> {
   switch (op.type) {
-    case "range":
-      return { ok: true, draft, value: yield* rangeIn(draft.state, op, pace) };
+    case "range": {
+      const value = yield* kept.within(rangeIn(draft.state, op, pace), ({ kvs }) => kvs, keepsAllFound(op));
+      return { ok: true, draft, value: value ?? LEFT_OUT };
+    }
     case "put":
       return writePut(draft, op);
     case "deleteRange":
-      return yield* writeDeleteRange(draft, op, pace);
+      return yield* writeDeleteRange(draft, op, pace, kept);
   }
 }
 
@@ -164,10 +176,10 @@ function writePut(draft: Draft, { key, value, lease, prevKv, ignoreValue, ignore
   return { ok: true, draft: putKey(draft, before, kv), value: value_ };
 }
 
-function* writeDeleteRange(draft: Draft, op: DeleteRangeOp, pace: Pace): Slices<Written> {
+function* writeDeleteRange(draft: Draft, op: DeleteRangeOp, pace: Pace, kept: KeptReads): Slices<Written> {
   if (isMany(draft.state, op)) {
     const deleted = countNow(draft.state, op);
-    const prevKvs = op.prevKv ? yield* keysNow(draft.state, op, pace) : [];
+    const prevKvs = (op.prevKv ? yield* kept.within(keysNow(draft.state, op, pace), (kvs) => kvs) : null) ?? [];
     return { ok: true, draft: yield* deleteMany(draft, op), value: { type: "deleteRange", deleted, prevKvs } };
   }
   const kvs = yield* keysNow(draft.state, op, pace);

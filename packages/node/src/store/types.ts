@@ -150,7 +150,7 @@ export type ClientCommand = StoreCommand | SessionOpen | SessionRequest;
 /**
  * Why a command or a read was not carried out. It had no effect then.
  *
- * Requests through a session may have been carried out before. If the answer is too long to be kept, they certainly were.
+ * Requests through a session may have been carried out before. Any command whose answer is too long to be kept certainly was.
  */
 export type StoreError =
   | "sessionExpired"
