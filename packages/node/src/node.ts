@@ -36,6 +36,7 @@ import type { NodeEnd } from "./end-node.ts";
 import { endAll, SLOW_FLUSH_MS } from "./shutdown.ts";
 import { BootstrapError, newIdentity, ServedBeforeError } from "./server/bootstrap.ts";
 import type { AskCluster } from "./server/bootstrap.ts";
+import { commonShares } from "./server/common-shares.ts";
 import { firstVotersOf, readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
 import { demandCommitted, demandDurable } from "./server/lost-data.ts";
@@ -333,7 +334,12 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
       backend: started,
       listen: options.listenClientUrls.map(addressOf),
       tls: given.clientTls,
-      limits: { ...options, leaseTtlMin: Math.ceil((1.5 * options.electionMs) / 1000), isUpgrading },
+      limits: {
+        ...options,
+        leaseTtlMin: Math.ceil((1.5 * options.electionMs) / 1000),
+        isUpgrading,
+        commonShares: commonShares(peers),
+      },
       metrics: telemetry.api,
       spans: given.spans,
       onFault: (path, err) => log.warn({ path, err }, "a client's call failed with an internal error"),

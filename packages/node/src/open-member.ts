@@ -14,6 +14,7 @@ import type { Peers } from "./peers/index.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
 import { chunksIn } from "./protocols/runnable.ts";
 import type { Recording } from "./recording/index.ts";
+import { commonShares, heapFeature } from "./server/common-shares.ts";
 import { heapFullMs } from "./server/heap.ts";
 import type { Identity } from "./server/identity.ts";
 import { LEASE_LOTS } from "./server/lease-lots.ts";
@@ -40,6 +41,7 @@ export const FEATURES: readonly string[] = [
   LEASE_LOTS,
   SEGMENTS,
   NAMED_PROTOCOL,
+  heapFeature(),
 ];
 
 /** The share of a snapshot's commands that stay in the log, for members that lack a few. */
@@ -75,6 +77,7 @@ export function openMember<S extends Signature>(
   onFailure: (error: unknown) => void,
 ): Member {
   const requestTimeoutMs = 5_000 + 2 * options.electionMs;
+  const shares = commonShares(peers);
   /** If the exchange fails, the member stays without a leader, and so asks for the list again. */
   const onListed = async (by: MemberId, listing: Listing): Promise<void> => {
     if (!admission.isAdmitted && (await heard.exchange(by))) admission.onListed(by, listing);
@@ -112,6 +115,7 @@ export function openMember<S extends Signature>(
         readsEncodedPages: (of) => peers.hasFeature(of, ENCODED_PAGES),
         finishesCompactions: (of) => peers.hadFeature(of, UNFINISHED_COMPACTIONS),
         readsSegments: (of) => peers.hadFeature(of, SEGMENTS),
+        commonShares: shares,
         lines: peers,
         forward,
         requestTimeoutMs,
@@ -127,6 +131,7 @@ export function openMember<S extends Signature>(
     electionMs: options.electionMs,
     quotaBytes: options.quotaBytes,
     memoryFullMs: heapFullMs,
+    commonShares: shares,
     strictReconfiguration: options.strictReconfiguration,
     autoCompaction: options.autoCompaction,
     diskSize: () => storage.size(),

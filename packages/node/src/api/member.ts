@@ -4,6 +4,7 @@ import type { Backend } from "../server/backend.ts";
 import { membersOf, revisionOf } from "../store/index.ts";
 import type { ClientCommand, OpResult, StoreResult } from "../store/types.ts";
 import { memoryShares } from "../memory.ts";
+import type { MemoryShares } from "../memory.ts";
 import { PendingBytes } from "../server/pending-bytes.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { REQUEST_ERRORS, STORE_ERRORS, fail } from "./errors.ts";
@@ -46,6 +47,8 @@ export type ApiLimits = {
   readonly unreadMs?: number;
   /** Whether a member may still run an earlier version, which has other limits for sessions. */
   readonly isUpgrading?: () => boolean;
+  /** The shares of the smallest heap among the members, by default those of this process. */
+  readonly commonShares?: () => MemoryShares;
   /** The maximum number of watchers in one stream, by default ten thousand. */
   readonly maxWatchersPerStream?: number;
   /** The maximal memory of all watchers of the member, by default a share of the heap. */

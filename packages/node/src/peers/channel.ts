@@ -86,9 +86,9 @@ export class Channel {
     return this.#isBypassed;
   }
 
-  /** Whether the other side has announced this feature on the latest connection, which may have ended. */
-  hadFeature(feature: string): boolean {
-    return this.#features.includes(feature);
+  /** What the other side has announced on the latest connection, which may have ended. */
+  get lastFeatures(): readonly string[] {
+    return this.#features;
   }
 
   get status(): Omit<PeerStatus, "peer"> {

@@ -126,12 +126,14 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
       const channels = peers.get(peer);
       if (channels === undefined) return false;
       const { prompt, bulk } = channels;
-      const has = (channel: Channel): boolean => channel.isOpen && channel.hadFeature(feature);
+      const has = (channel: Channel): boolean => channel.isOpen && channel.lastFeatures.includes(feature);
       // After a restart with an earlier version, the connection that still seems open may be that to the process before.
       return has(prompt) && (bulk.isBypassed || has(bulk));
     },
 
-    hadFeature: (peer, feature) => peers.get(peer)?.prompt.hadFeature(feature) ?? false,
+    hadFeature: (peer, feature) => peers.get(peer)?.prompt.lastFeatures.includes(feature) ?? false,
+
+    lastFeatures: () => [...peers.values()].map(({ prompt }) => prompt.lastFeatures),
 
     async ask(to, question, timeoutMs, isBulk = false) {
       if (isClosed) throw new PeerError("stopped", "these peers were closed");

@@ -90,7 +90,7 @@ export type PeersOptions = {
   onPeerChange?(peer: NodeId, isConnected: boolean): void;
   /** The first question to each member that this one connects to, if any. */
   readonly introduction?: PeerIntroduction;
-  /** Forms of messages that members of earlier versions don't read. The others learn of them when they connect. */
+  /** What the others learn when they connect, such as forms of messages that members of earlier versions don't read. */
   readonly features?: readonly string[];
   /**
    * Called when messages to `peer` may have been lost, since a connection broke or its queue was full; only once new ones can
@@ -148,6 +148,8 @@ export type Peers = {
   hasFeature(peer: NodeId, feature: string): boolean;
   /** Whether a peer has announced it when it was last connected. */
   hadFeature(peer: NodeId, feature: string): boolean;
+  /** For each peer, all that it has announced then. */
+  lastFeatures(): readonly (readonly string[])[];
   /**
    * `isBulk` is for questions of which so many may come that heartbeats must not wait behind them.
    *

@@ -23,11 +23,11 @@ const PASSES_MAX = 8;
 const WORK_MAX = 4 * 1024 ** 3;
 
 /** @throws MemberError `tooLarge`, `tooMuchData` or `tooMuchWork` */
-export function demandFitting(store: StoreState, command: ClientCommand): void {
+export function demandFitting(store: StoreState, command: ClientCommand, bytesMax: number = ANSWER_BYTES): void {
   // Most commands are puts far below the limits, and a put reads only one key.
   if (command.type === "put" && command.key.length + command.value.length < BYTES_MAX / 2) return;
   if (!isSendable(command)) throw new MemberError("tooLarge");
-  if (!isBearable(store, command)) throw new MemberError("tooMuchData");
+  if (!isBearable(store, command, bytesMax)) throw new MemberError("tooMuchData");
   if (isTooMuchWork(store, command)) throw new MemberError("tooMuchWork");
 }
 

@@ -123,7 +123,7 @@ class World {
       clock: this.clock,
       timeoutMs: 1_000,
       pendingMax: 100,
-      pendingBytesMax: 1_000_000,
+      pendingBytesMax: () => 1_000_000,
       lotBytes: 40,
       unansweredBytesMax: 60,
       verdictMs: 50,

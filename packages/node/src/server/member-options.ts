@@ -2,6 +2,7 @@
 
 import type { NodeId, Plain } from "@quorate/core";
 import type { AutoCompaction } from "../config/options.ts";
+import type { MemoryShares } from "../memory.ts";
 import type { Peers } from "../peers/index.ts";
 import type { Clock } from "../shell/clock.ts";
 import type { Member, MemberId, StoreCommand, ClientCommand } from "../store/types.ts";
@@ -69,6 +70,8 @@ export type MemberOptions = {
   readonly quotaBytes: number;
   /** For how long this process has been short of memory: see `heapFullMs`. */
   readonly memoryFullMs: () => number;
+  /** The shares of the smallest heap among the members, by default those of this process. */
+  readonly commonShares?: () => MemoryShares;
   /** Whether to refuse changes that would leave the cluster without a quorum. */
   readonly strictReconfiguration: boolean;
   /** The settings of automatic compaction. Null for none. */

@@ -167,11 +167,12 @@ export class Member implements Backend {
 
   async propose(given: ClientCommand | FormerCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
     const command = commandOf(given);
-    if (mayBeUnbearable(command) || this.#space.wouldRaise(command)) {
+    const answerBytes = this.#options.commonShares?.().answerBytes;
+    if (mayBeUnbearable(command, answerBytes) || this.#space.wouldRaise(command)) {
       await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
     }
     try {
-      demandFitting(this.store(), command);
+      demandFitting(this.store(), command, answerBytes);
     } catch (error) {
       // It may have been carried out while the store was smaller, or through a member with more memory.
       const answer = isSendable(command) ? (this.#replication.repeatedAnswerTo?.(command) ?? null) : null;

@@ -10,9 +10,14 @@ export class PendingBytes {
     this.bytesMax = bytesMax;
   }
 
-  /** Counts `bytes` until `work` has ended. @throws MemberError (by rejection) `tooManyRequests`, or the error of `work` */
-  async during<T>(bytes: number, work: () => Promise<T>): Promise<T> {
-    if (this.#bytes > 0 && this.#bytes + bytes > this.bytesMax) throw new MemberError("tooManyRequests");
+  /**
+   * Counts `bytes` until `work` has ended.
+   *
+   * @param bytesMax the present limit, if it changes
+   * @throws MemberError (by rejection) `tooManyRequests`, or the error of `work`
+   */
+  async during<T>(bytes: number, work: () => Promise<T>, bytesMax: number = this.bytesMax): Promise<T> {
+    if (this.#bytes > 0 && this.#bytes + bytes > bytesMax) throw new MemberError("tooManyRequests");
     this.#bytes += bytes;
     try {
       return await work();

@@ -38,7 +38,7 @@ export type ProposalsOptions<C extends Plain> = {
   readonly timeoutMs: number;
   readonly pendingMax: number;
   /** The approximate size of all commands in progress, unless there is only one. */
-  readonly pendingBytesMax: number;
+  readonly pendingBytesMax: () => number;
   /** The approximate size of commands sent to the leader at once, so that a message does not become too long. */
   readonly lotBytes: number;
   /** The approximate size of commands that a leader may have been sent without having answered. The others wait here. */
@@ -115,7 +115,7 @@ export class Proposals<C extends Plain, R> {
       }
       const bytes = sizeOf(command);
       const { pendingMax, pendingBytesMax, admits, isUpkeep } = this.#options;
-      const isLong = this.#pending.size > 0 && this.#pendingBytes + bytes > pendingBytesMax;
+      const isLong = this.#pending.size > 0 && this.#pendingBytes + bytes > pendingBytesMax();
       if (isLong || this.#pending.size >= pendingMax || !(isUpkeep(command) || admits(1))) {
         reject(new MemberError("tooManyRequests"));
         return;

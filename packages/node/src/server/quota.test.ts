@@ -72,7 +72,7 @@ test.each([
   { keyBytes: 20_000, valueBytes: 0, accepted: 10, reasons: ["index"] },
   { keyBytes: 10, valueBytes: 20_000, accepted: 50, reasons: [] },
 ])("keys of $keyBytes bytes are accepted while their index has room", ({ keyBytes, valueBytes, accepted, reasons }) => {
-  const { alarm, apply, raised } = rig(1e9, { indexBytes: 190_000, memoryFullMs: () => 0 });
+  const { alarm, apply, raised } = rig(1e9, { commonShares: () => ({ indexBytes: 190_000 }), memoryFullMs: () => 0 });
   let count = 0;
   for (; count < 50 && alarm.refusalOf(write) === null; count++) {
     apply(put(`${count}`.padEnd(keyBytes, "k"), "v".repeat(valueBytes)));
@@ -90,7 +90,7 @@ test("a write's own size counts for the quota, and others that are on their way 
 });
 
 test("only so many long keys are on their way at once", async () => {
-  const { alarm } = rig(1e9, { indexBytes: 100_000 });
+  const { alarm } = rig(1e9, { commonShares: () => ({ indexBytes: 100_000 }) });
   const done = Promise.resolve<StoreResult>({ ok: true, value: { type: "done" }, revision: 1 });
   const propose = (keyBytes: number) => alarm.whilePending(put("k".repeat(keyBytes), ""), () => done);
   const first = propose(30_000);

@@ -1,6 +1,7 @@
 /** Refuses writes that would bring the data to their maximum size, or when this process is running out of memory. */
 
 import { memoryShares } from "../memory.ts";
+import type { MemoryShares } from "../memory.ts";
 import type { MemberEvents, PassingShortage, Shortage } from "./member-options.ts";
 import { PendingBytes } from "./pending-bytes.ts";
 import { alarmsOf, indexSizeOf, isCompacting, sizeInUseOf, sizeOf } from "../store/index.ts";
@@ -45,8 +46,8 @@ const MEASURED_EVERY = 1 / 32;
 
 export type SpaceAlarmOptions = {
   readonly quotaBytes: number;
-  /** The limit for the index of the keys, by default a share of the memory. */
-  readonly indexBytes?: number;
+  /** The present limit for the index of the keys, by default a share of this process's memory. */
+  readonly commonShares?: () => Pick<MemoryShares, "indexBytes">;
   readonly memoryFullMs: () => number;
   readonly memberId: MemberId;
   readonly store: () => StoreState;
@@ -62,16 +63,18 @@ export class SpaceAlarm {
   readonly #options: SpaceAlarmOptions;
   /** The alarm in progress. All writes refused in the meantime wait for it. */
   #raising: Promise<StoreResult> | null = null;
-  readonly #indexBytesMax: number;
+  readonly #ownShares = memoryShares();
   /** The size of the store at the last write, and how much it has gone up and down since its index last had room. */
   #size = 0;
   #changedBytes = 0;
-  readonly #pendingKeys: PendingBytes;
+  readonly #pendingKeys = new PendingBytes(Infinity);
 
   constructor(options: SpaceAlarmOptions) {
     this.#options = options;
-    this.#indexBytesMax = options.indexBytes ?? memoryShares().indexBytes;
-    this.#pendingKeys = new PendingBytes(this.#indexBytesMax * PENDING_SHARE);
+  }
+
+  get #indexBytesMax(): number {
+    return (this.#options.commonShares?.() ?? this.#ownShares).indexBytes;
   }
 
   /** Whether the size of the store would raise the alarm. A member has to catch up first, since it may have missed a compaction. */
@@ -93,7 +96,7 @@ export class SpaceAlarm {
   /** Proposes a command by `propose`. @throws MemberError (by rejection) `tooManyRequests` if too many long keys are on their way */
   whilePending(command: ClientCommand, propose: () => Promise<StoreResult>): Promise<StoreResult> {
     const bytes = bytesIn(command, ofLongKey);
-    return bytes === 0 ? propose() : this.#pendingKeys.during(bytes, propose);
+    return bytes === 0 ? propose() : this.#pendingKeys.during(bytes, propose, this.#indexBytesMax * PENDING_SHARE);
   }
 
   #shortageInStore(command: ClientCommand): Shortage | null {

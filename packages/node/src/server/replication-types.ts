@@ -1,6 +1,7 @@
 /** The types of the replicated store: its parts, and its interface for the rest of the node, whatever the protocol. */
 
 import type { NodeId, Plain, Signature, TotalOrderProtocol, TotalOrderView } from "@quorate/core";
+import type { MemoryShares } from "../memory.ts";
 import type { Follower, ProtocolSetup, ProtocolView, Runnable } from "../protocols/index.ts";
 import type { Clock } from "../shell/clock.ts";
 import type { ShellObserver } from "../shell/observer.ts";
@@ -38,6 +39,8 @@ export type ReplicationOptions<S extends Signature> = {
   readonly finishesCompactions: (of: NodeId) => boolean;
   /** Whether that member is known to read a snapshot whose history has segments. */
   readonly readsSegments: (of: NodeId) => boolean;
+  /** The shares of the smallest heap among the members, by default those of this process. */
+  readonly commonShares?: () => MemoryShares;
   readonly lines: Lines;
   readonly forward: (
     leader: NodeId,

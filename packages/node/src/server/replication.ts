@@ -115,7 +115,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#overload = new Overload(runnable, this.#config, requestTimeoutMs);
     this.#proposals = new Proposals({
       ...common,
-      pendingBytesMax: memoryShares().pendingBytes,
+      pendingBytesMax: () => (options.commonShares ?? memoryShares)().pendingBytes,
       lotBytes: LOT_BYTES,
       unansweredBytesMax: UNANSWERED_BYTES,
       verdictMs: setup.electionMs / 2,

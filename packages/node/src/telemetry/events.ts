@@ -10,7 +10,7 @@ const SHORTAGES: { readonly [shortage in Shortage]: string } = {
   memory:
     "this process has been short of memory for half a minute, although the data are smaller than --quota-backend-bytes",
   index:
-    "the keys are so long that their index has used up its share of Node's heap; delete some and compact, or raise --max-old-space-size",
+    "the keys are so long that their index has used up its share of Node's heap; delete some and compact, or raise --max-old-space-size at the members with the smallest heap",
 };
 
 const PASSING_SHORTAGES: { readonly [shortage in PassingShortage]: string } = {

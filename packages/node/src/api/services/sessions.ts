@@ -22,7 +22,7 @@ export function sessionMethods(member: ApiMember): readonly NamedMethod[] {
       // All members must let the same sessions expire. Otherwise only some would carry out a request, and their data would
       // differ.
       const isFormer = isUpgrading?.() === true;
-      const bytesMax = answerBytesOf(maxSessionBytes);
+      const bytesMax = answerBytesOf(maxSessionBytes, member.limits.commonShares?.());
       const limits = isFormer ? null : { now: Date.now(), sessionsMax: maxSessions, bytesMax };
       const nonce = randomBytes(8).toString("hex");
       const { value, revision } = await member.propose({ type: "sessionOpen", nonce, limits }, size);

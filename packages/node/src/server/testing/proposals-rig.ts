@@ -32,7 +32,7 @@ export class Rig {
       clock: this.clock,
       timeoutMs: 1_000,
       pendingMax,
-      pendingBytesMax: 10 * lotBytes,
+      pendingBytesMax: () => 10 * lotBytes,
       lotBytes,
       unansweredBytesMax: 6_000,
       retryMs: 10,
