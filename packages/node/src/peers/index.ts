@@ -133,7 +133,11 @@ export async function openPeers(options: PeersOptions): Promise<Peers> {
 
     hadFeature: (peer, feature) => peers.get(peer)?.prompt.lastFeatures.includes(feature) ?? false,
 
-    lastFeatures: () => [...peers.values()].map(({ prompt }) => prompt.lastFeatures),
+    lastFeatures() {
+      const all: (readonly string[])[] = [];
+      for (const { prompt } of peers.values()) all.push(prompt.lastFeatures);
+      return all;
+    },
 
     async ask(to, question, timeoutMs, isBulk = false) {
       if (isClosed) throw new PeerError("stopped", "these peers were closed");

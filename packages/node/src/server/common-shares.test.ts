@@ -10,6 +10,8 @@ test("the shares follow the smallest heap that is announced at the moment", () =
   expect(shares()).toEqual(memoryShares(1024 * MIB));
   announced = [[heapFeature(512 * MIB)], ["segments", heapFeature(256 * MIB)], [heapFeature(2048 * MIB)]];
   expect(shares()).toEqual(memoryShares(256 * MIB));
+  announced = [[heapFeature(512 * MIB)], ["segments"], [heapFeature(2048 * MIB)]];
+  expect(shares()).toEqual(memoryShares(512 * MIB));
   announced = [];
   expect(shares()).toEqual(memoryShares(1024 * MIB));
 });

@@ -8,6 +8,8 @@ import { memoryShares } from "../memory.ts";
 import type { MemoryShares } from "../memory.ts";
 import type { Peers } from "../peers/index.ts";
 
+type Features = readonly string[];
+
 const PREFIX = "heapBytes=";
 
 /** Announces the size of a member's heap to the others. Earlier versions announce none, and ignore it. */
@@ -20,12 +22,21 @@ export function commonShares(
   peers: Pick<Peers, "lastFeatures">,
   ownBytes: number = usableHeapBytes(),
 ): () => MemoryShares {
+  let known: readonly Features[] = [];
+  let shares = memoryShares(ownBytes);
+  // Each write asks several times.
   return () => {
-    let least = ownBytes;
-    for (const features of peers.lastFeatures()) {
-      const bytes = Number(features.find((feature) => feature.startsWith(PREFIX))?.slice(PREFIX.length));
-      if (bytes > 0 && bytes < least) least = bytes;
+    const announced = peers.lastFeatures();
+    if (announced.length !== known.length || announced.some((features, at) => features !== known[at])) {
+      known = announced;
+      shares = memoryShares(announced.reduce((least, features) => Math.min(least, heapIn(features)), ownBytes));
     }
-    return memoryShares(least);
+    return shares;
   };
+}
+
+/** Infinity if no heap is announced. */
+function heapIn(features: Features): number {
+  const bytes = Number(features.find((feature) => feature.startsWith(PREFIX))?.slice(PREFIX.length));
+  return bytes > 0 ? bytes : Infinity;
 }
