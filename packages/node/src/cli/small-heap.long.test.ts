@@ -78,6 +78,27 @@ test("many deletions at once move more data than the heap", async () => {
   await expectEmpty(client);
 });
 
+test("a transaction that has to finish its first deletion moves more data than the heap", async () => {
+  const client = await filled("ninth");
+  const small = "abcdefgh".split("");
+  for (const group of small) {
+    const puts = Array.from({ length: group === "h" ? 500 : 501 }, (_, key) => client.put(`${group}/${key}`).exec());
+    await Promise.all(puts);
+  }
+  const deletion = (key: string, end: string) => ({
+    request_delete_range: { key: Buffer.from(key), range_end: Buffer.from(end) },
+  });
+  // Only its put makes the last deletion the ninth large one. A write just before it would do the same.
+  const success = [
+    deletion("0", "a"),
+    ...small.slice(0, -1).map((group) => deletion(`${group}/`, `${group}0`)),
+    { request_put: { key: Buffer.from("h/500") } },
+    deletion("h", "\0"),
+  ];
+  await Promise.allSettled([client.kv.txn({ success })]);
+  await expectEmpty(client);
+});
+
 test("a transaction reads more single keys than fit into the heap", async () => {
   const client = new ApiClient(new URL(await started("reads")).host);
   onTestFinished(() => client.close());

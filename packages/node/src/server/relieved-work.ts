@@ -1,4 +1,4 @@
-/** The preparation of a command that may change more than fits into memory, as the end of a lease does. */
+/** The preparation of a command that may change more than fits into memory, as the end of a lease or a transaction may. */
 
 import { archivedBetween, pagesOf, workOut } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";

@@ -13,6 +13,7 @@ import { replacedAt, versionIn } from "./segments/segments.ts";
 import { Pace } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { Deletion, StoreState } from "./state.ts";
+import type { Steps } from "./steps.ts";
 import { within, without } from "./tree/cut.ts";
 import { inOrder } from "./tree/merge.ts";
 import { EMPTY } from "./tree/node.ts";
@@ -23,10 +24,11 @@ import type { Bytes, KeyRange, KeyValue } from "./types.ts";
 export const UNFINISHED_MAX = 8;
 
 /** Deletes all keys of a range that is not a single key. O(log n), unless too many deletions are unfinished. */
-export function* deleteMany(draft: Draft, { key, rangeEnd }: KeyRange): Slices<Draft> {
+export function* deleteMany(draft: Draft, { key, rangeEnd }: KeyRange, steps: Steps): Slices<Draft> {
   let { state } = draft;
   while (state.deletions.length >= UNFINISHED_MAX) {
     state = withStep(state);
+    yield* steps.onChanged(state);
     yield;
   }
   const bounds = { from: key, before: rangeEnd === "\0" ? null : rangeEnd };

@@ -1,9 +1,15 @@
 /** A command that reads more than it was judged to read makes its changes, and its answer is dropped. */
 
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { range } from "./index.ts";
-import { KEPT_BYTES_MAX } from "./kept-reads.ts";
+import { KEPT_BYTES_MAX, KeptReads } from "./kept-reads.ts";
+import { deleteAll, draftOf, keyOf, putKey } from "./keys.ts";
 import { workOut } from "./long-commands.ts";
+import { byKey } from "./orders.ts";
+import { rangeIn } from "./range.ts";
+import { Pace, whole } from "./slices.ts";
+import { rangeOps } from "./testing/arbitraries.ts";
 import { del, get, put, txn } from "./testing/requests.ts";
 import { after, errorOf, run } from "./testing/run.ts";
 import type { StoreOp } from "./types.ts";
@@ -12,6 +18,7 @@ const value = "v".repeat(KEPT_BYTES_MAX / 32);
 /** Three times the limit, with an empty value before each large one. These are all one string. */
 const keys = Array.from({ length: 100 }, (_, at) => `k${100 + at}`);
 const state = after(...keys.flatMap((key) => [put(key, ""), put(`${key}/large`, value)]));
+const large = keys.map((key) => `${key}/large`);
 const write = put("a", "1");
 const times = (count: number, op: StoreOp): readonly StoreOp[] => Array.from({ length: count }, () => op);
 
@@ -22,6 +29,17 @@ test.each([
   ["the same key in nested transactions", txn([write, ...times(100, txn([get("k100/large")]))]), write],
   ["the previous values of a deletion", del("k", "l", true), del("k", "l")],
   ["those of a later deletion", txn([get("k", "l"), del("k", "l", true)]), del("k", "l")],
+  ["those of many small deletions", txn(large.map((key) => del(key, "", true))), txn(large.map((key) => del(key)))],
+  [
+    "those of puts",
+    txn(large.map((key) => txn([put(key, "", { prevKv: true })]))),
+    txn(large.map((key) => put(key, ""))),
+  ],
+  [
+    "a sorted range with a limit",
+    txn([get("k", "l", { limit: 190, sortTarget: "mod", sortOrder: "descend" }), write]),
+    write,
+  ],
 ])("a command that reads too much makes its changes without an answer: %s", (_, command, changes) => {
   const read = [...workOut(state, command)].reduce((sum: number, kept) => sum + (kept ?? 0), 0);
   expect(read).toBeLessThan(KEPT_BYTES_MAX + 2 * value.length);
@@ -40,6 +58,42 @@ test.each([
   ["no key that passes the filter", [get("k", "l", { minModRevision: 1_000 })]],
 ])("a short answer is never dropped, however much is read for it: %s", (_, reads) => {
   expect(errorOf(state, txn([...reads, write]))).toBeNull();
+});
+
+test("values that are only needed for the order are not all in memory at once", () => {
+  const command = txn([get("k", "l", { keysOnly: true, sortTarget: "value", sortOrder: "descend" }), write]);
+  const read = [...workOut(state, command)].reduce((sum: number, kept) => sum + (kept ?? 0), 0);
+  expect(read).toBeLessThan(KEPT_BYTES_MAX + 2 * value.length);
+  const kvs = [...large, ...keys].map((key) => ({ key, value: "" }));
+  expect(run(state, command).results).toMatchObject([{ value: { responses: [{ kvs, count: 200 }, {}] } }]);
+});
+
+test("a read after the command's own changes has the same result with any limit, unless that result is beyond it", () => {
+  const names = "abcdefghijkl".split("");
+  const valueOf = (at: number): string => `${at % 5}`.repeat(at % 3 === 0 ? 1 : 300_000);
+  const store = after(...[...names, ...names.slice(3, 8)].map((key, at) => put(key, valueOf(at))));
+  const added = putKey(draftOf(store), keyOf(store, "c"), { key: "c", value: valueOf(7), lease: "0" });
+  const changed = whole(
+    deleteAll(
+      added,
+      ["e", "f"].flatMap((key) => keyOf(store, key) ?? []),
+    ),
+  );
+  const ops = fc.record({
+    key: fc.constantFrom("a", "c"),
+    rangeEnd: fc.constantFrom("", "j", "\0"),
+    limit: fc.nat(12),
+    revision: fc.oneof(fc.constantFrom(0, store.revision), fc.nat(store.revision)),
+  });
+  const drafts = fc.constantFrom(draftOf(store), changed);
+  const property = fc.property(rangeOps, ops, drafts, fc.integer({ min: 1, max: 9 }), (some, more, draft, size) => {
+    const [op, bytesMax] = [{ ...some, ...more }, size * 200_000];
+    fc.pre(op.sortTarget !== "key" || op.sortOrder === "descend");
+    const expected = whole(rangeIn(draft.state, op, new Pace()));
+    const fits = expected.kvs.reduce((sum, kv) => sum + byKey.bytesOf(kv), 0) <= bytesMax;
+    expect(whole(new KeptReads(bytesMax).range(draft, op, new Pace()))).toEqual(fits ? expected : null);
+  });
+  fc.assert(property, { numRuns: 1_000 });
 });
 
 test("a transaction without changes keeps its answer", () => {

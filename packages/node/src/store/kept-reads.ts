@@ -6,10 +6,15 @@
  */
 
 import { memoryShares } from "../memory.ts";
+import { committed } from "./keys.ts";
+import type { Draft } from "./keys.ts";
+import { keysInParts, surveyOf } from "./long-range.ts";
 import { byKey } from "./orders.ts";
 import { needsValue, orderOf } from "./range-order.ts";
-import type { Slices } from "./slices.ts";
-import type { KeyValue, RangeOp } from "./types.ts";
+import { rangeIn } from "./range.ts";
+import type { Pace, Slices } from "./slices.ts";
+import type { StoreState } from "./state.ts";
+import type { KeyValue, RangeOp, RangeResult } from "./types.ts";
 
 /**
  * More than commands are judged by, since that is an estimate. And much more than the largest value, since a read keeps one key
@@ -18,9 +23,11 @@ import type { KeyValue, RangeOp } from "./types.ts";
 export const KEPT_BYTES_MAX: number = Math.max(32 * 1024 * 1024, 1.25 * memoryShares().answerBytes);
 
 export class KeptReads {
+  readonly #sortedBytesMax: number;
   #bytesLeft: number;
 
   constructor(bytesMax: number = KEPT_BYTES_MAX) {
+    this.#sortedBytesMax = bytesMax / 4;
     this.#bytesLeft = bytesMax;
   }
 
@@ -29,28 +36,55 @@ export class KeptReads {
     return this.#bytesLeft < 0;
   }
 
+  /** Counts keys that were read for the answer. Returns whether it can keep them. */
+  takes(kvs: readonly KeyValue[]): boolean {
+    for (const kv of kvs) this.#bytesLeft -= byKey.bytesOf(kv);
+    return !this.isOver;
+  }
+
   /**
    * The result of `read`, or null if it was left out or given up.
    *
-   * @param keepsAll whether the keys that it has found so far are certain to be in its result, except for one
+   * @param keepsAll whether the keys that it has found so far are certain to be in its result, except for one. Only then is the answer
+   *   too long if it is given up.
    */
   *within<T>(read: Slices<T>, kvsOf: (result: T) => readonly KeyValue[], keepsAll = true): Slices<T | null> {
     let kept = 0;
     while (!this.isOver) {
       const slice = read.next();
-      if (slice.done === true) {
-        for (const kv of kvsOf(slice.value)) this.#bytesLeft -= byKey.bytesOf(kv);
-        return slice.value;
-      }
+      if (slice.done === true) return this.takes(kvsOf(slice.value)) ? slice.value : null;
       kept += slice.value ?? 0;
-      if (keepsAll && kept > this.#bytesLeft) this.#bytesLeft -= kept;
+      if (kept > this.#bytesLeft) {
+        if (!keepsAll) return null;
+        this.#bytesLeft -= kept;
+      }
       yield slice.value;
     }
     return null;
   }
+
+  /** The result of a range, or null if the answer is too long. */
+  *range(draft: Draft, op: RangeOp, pace: Pace): Slices<RangeResult | null> {
+    const result = yield* this.within(rangeIn(draft.state, op, pace), ({ kvs }) => kvs, keepsAllFound(op));
+    return result !== null || this.isOver ? result : yield* this.#sortedInParts(committed(draft), op);
+  }
+
+  /** Sorting at once takes too much memory, but the result may still be short. */
+  *#sortedInParts(state: StoreState, given: RangeOp): Slices<RangeResult | null> {
+    const op = given.revision > 0 ? given : { ...given, revision: state.revision };
+    const { size, more, count } = yield* surveyOf(() => state, op, this.#sortedBytesMax, byKey.bytesOf);
+    this.#bytesLeft -= size;
+    if (this.isOver) return null;
+    const kvs: KeyValue[] = [];
+    for (const part of keysInParts(() => state, op, this.#sortedBytesMax)) {
+      for (const kv of part) kvs.push(kv);
+      yield;
+    }
+    return { type: "range", kvs, more, count };
+  }
 }
 
 /** A sorted read may replace the keys that it has found by smaller ones, or need their values only for the order. */
-export function keepsAllFound(op: RangeOp): boolean {
+function keepsAllFound(op: RangeOp): boolean {
   return orderOf(op) === null || (op.limit <= 0 && !(op.keysOnly && needsValue(op)));
 }

@@ -6,6 +6,7 @@ import { Pace } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import { done, failed, isFull, keysFrom } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
+import type { OnStep } from "./steps.ts";
 import { find } from "./tree/read.ts";
 import { put, remove } from "./tree/write.ts";
 import type { KeyValue, LeaseId } from "./types.ts";
@@ -16,9 +17,6 @@ export function onLeaseGrant(state: StoreState, { id, ttl }: { readonly id: Leas
   const grant = state.grants + 1;
   return done({ ...state, grants: grant, leases: put(byLease, state.leases, { id, ttl, grant }) });
 }
-
-/** Is told of each step of a command that may change more than fits into memory, so that changed pages can be written between them. */
-export type OnStep = (before: StoreState, after: StoreState) => void;
 
 /** Deletes the lease and its keys, in order and at one revision. Only a few of them are in memory at a time. */
 export function* onLeaseRevoke(state: StoreState, { id }: { readonly id: LeaseId }, onStep?: OnStep): Slices<Applied> {

@@ -1,10 +1,10 @@
 /** Commands that may affect many keys. Their results can be computed in slices before they are applied. */
 
 import { onLeaseExpire, onLeaseRevoke } from "./leases.ts";
-import type { OnStep } from "./leases.ts";
 import { whole } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { Applied, StoreState } from "./state.ts";
+import type { OnStep } from "./steps.ts";
 import { mayWrite, onDeleteRange, onTxn } from "./txn.ts";
 import type { StoreCommand } from "./types.ts";
 
@@ -57,7 +57,7 @@ function slicesOf(state: StoreState, command: LongCommand, onStep?: OnStep): Sli
     case "deleteRange":
       return onDeleteRange(state, command);
     case "txn":
-      return onTxn(state, command);
+      return onTxn(state, command, onStep);
     case "leaseRevoke":
       return onLeaseRevoke(state, command, onStep);
     case "leaseExpire":

@@ -4,16 +4,18 @@ import { InvariantViolation } from "@quorate/core";
 import { holds } from "./compare.ts";
 import { deleteMany } from "./deletions.ts";
 import { writesTwice } from "./duplicates.ts";
-import { keepsAllFound, KeptReads } from "./kept-reads.ts";
+import { KeptReads } from "./kept-reads.ts";
 import { committed, deleteAll, draftOf, keyOf, putKey } from "./keys.ts";
 import type { Draft } from "./keys.ts";
 import { byLease } from "./orders.ts";
-import { keysNow, rangeIn, revisionFault } from "./range.ts";
+import { keysNow, revisionFault } from "./range.ts";
 import { bytesSearched, isMany } from "./reach.ts";
 import { Pace } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import { failed, isFull } from "./state.ts";
 import type { Applied, StoreState } from "./state.ts";
+import { Steps } from "./steps.ts";
+import type { OnStep } from "./steps.ts";
 import { find } from "./tree/read.ts";
 import type { DeleteRangeOp, KeyRange, OpResult, PutOp, RangeOp, StoreError, StoreOp, TxnOp } from "./types.ts";
 import { countNow } from "./versions.ts";
@@ -25,15 +27,15 @@ export function onPut(state: StoreState, op: PutOp): Applied {
 }
 
 export function* onDeleteRange(state: StoreState, op: DeleteRangeOp): Slices<Applied> {
-  const kept = new KeptReads();
-  return concluded(state, yield* writeDeleteRange(draftOf(state), op, new Pace(), kept), kept);
+  const work = { pace: new Pace(), kept: new KeptReads(), steps: new Steps(state) };
+  return concluded(state, yield* writeDeleteRange(draftOf(state), op, work), work.kept);
 }
 
 /**
  * Evaluates all conditions, also of nested transactions, on the state before the first change, and checks all operations before
  * carrying out the first one.
  */
-export function* onTxn(state: StoreState, op: TxnOp): Slices<Applied> {
+export function* onTxn(state: StoreState, op: TxnOp, onStep?: OnStep): Slices<Applied> {
   if (writesTwice(op.success) || writesTwice(op.failure)) return failed(state, "duplicateKey");
   if (isFull(state) && mayPut(op)) return failed(state, "noSpace");
   // All parts share it, since there can be thousands that are each too short for a pause.
@@ -43,8 +45,12 @@ export function* onTxn(state: StoreState, op: TxnOp): Slices<Applied> {
   if (error !== null) return failed(state, error);
   // Without changes it is not in the order, and the caller limits its memory.
   const kept = mayWrite(op) ? new KeptReads() : new KeptReads(Infinity);
-  return concluded(state, yield* writeAll(draftOf(state), path, pace, kept), kept);
+  const work = { pace, kept, steps: new Steps(state, onStep) };
+  return concluded(state, yield* writeAll(draftOf(state), path, work), kept);
 }
+
+/** The parts of a command share these limits of time and memory. */
+type Work = { readonly pace: Pace; readonly kept: KeptReads; readonly steps: Steps };
 
 /** The result of one step of a draft, or why it failed. */
 type Written =
@@ -128,16 +134,16 @@ function rangeFault(state: StoreState, op: SingleOp): StoreError | null {
   return op.type === "range" ? revisionFault(state, op.revision) : null;
 }
 
-function* writeAll(draft: Draft, { succeeded, ops }: Path, pace: Pace, kept: KeptReads): Slices<Written> {
+function* writeAll(draft: Draft, { succeeded, ops }: Path, work: Work): Slices<Written> {
   let last = draft;
   const responses: OpResult[] = [];
   for (const op of ops) {
-    const written: Written =
-      op.type === "path" ? yield* writeAll(last, op, pace, kept) : yield* write(last, op, pace, kept);
+    const written: Written = op.type === "path" ? yield* writeAll(last, op, work) : yield* write(last, op, work);
     if (!written.ok) return written;
-    const sum = pace.onRead(op.type === "path" ? 0 : bytesSearched(last.state, rangeOf(op)), 0);
+    const sum = work.pace.onRead(op.type === "path" ? 0 : bytesSearched(last.state, rangeOf(op)), 0);
     if (sum !== null) yield sum;
     last = written.draft;
+    yield* work.steps.onChanged(last.state);
     responses.push(written.value);
   }
   return { ok: true, draft: last, value: { type: "txn", succeeded, responses } };
@@ -150,16 +156,16 @@ function rangeOf(op: SingleOp): KeyRange {
 /** Stands for a read that was left out. No client gets it. */
 const LEFT_OUT: OpResult = { type: "range", kvs: [], more: false, count: 0 };
 
-function* write(draft: Draft, op: SingleOp, pace: Pace, kept: KeptReads): Slices<Written> {
+function* write(draft: Draft, op: SingleOp, work: Work): Slices<Written> {
   switch (op.type) {
-    case "range": {
-      const value = yield* kept.within(rangeIn(draft.state, op, pace), ({ kvs }) => kvs, keepsAllFound(op));
-      return { ok: true, draft, value: value ?? LEFT_OUT };
+    case "range":
+      return { ok: true, draft, value: (yield* work.kept.range(draft, op, work.pace)) ?? LEFT_OUT };
+    case "put": {
+      const before = op.prevKv ? keyOf(draft.state, op.key) : null;
+      return writePut(draft, before === null || work.kept.takes([before]) ? op : { ...op, prevKv: false });
     }
-    case "put":
-      return writePut(draft, op);
     case "deleteRange":
-      return yield* writeDeleteRange(draft, op, pace, kept);
+      return yield* writeDeleteRange(draft, op, work);
   }
 }
 
@@ -176,13 +182,14 @@ function writePut(draft: Draft, { key, value, lease, prevKv, ignoreValue, ignore
   return { ok: true, draft: putKey(draft, before, kv), value: value_ };
 }
 
-function* writeDeleteRange(draft: Draft, op: DeleteRangeOp, pace: Pace, kept: KeptReads): Slices<Written> {
+function* writeDeleteRange(draft: Draft, op: DeleteRangeOp, { pace, kept, steps }: Work): Slices<Written> {
   if (isMany(draft.state, op)) {
     const deleted = countNow(draft.state, op);
     const prevKvs = (op.prevKv ? yield* kept.within(keysNow(draft.state, op, pace), (kvs) => kvs) : null) ?? [];
-    return { ok: true, draft: yield* deleteMany(draft, op), value: { type: "deleteRange", deleted, prevKvs } };
+    return { ok: true, draft: yield* deleteMany(draft, op, steps), value: { type: "deleteRange", deleted, prevKvs } };
   }
   const kvs = yield* keysNow(draft.state, op, pace);
   const after = yield* deleteAll(draft, kvs);
-  return { ok: true, draft: after, value: { type: "deleteRange", deleted: kvs.length, prevKvs: op.prevKv ? kvs : [] } };
+  const prevKvs = op.prevKv && kept.takes(kvs) ? kvs : [];
+  return { ok: true, draft: after, value: { type: "deleteRange", deleted: kvs.length, prevKvs } };
 }
