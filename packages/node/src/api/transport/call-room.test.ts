@@ -20,14 +20,17 @@ async function started() {
   return { served, client, post };
 }
 
+/** A stream that has begun to watch, or was refused. */
+async function watching(client: ApiClient) {
+  const stream = client.stream("Watch", "Watch");
+  stream.send({ create_request: { key } });
+  await stream.until(() => stream.responses.length > 0 || stream.end !== null);
+  return stream;
+}
+
 test("the streams of all connections have a limit together, which keeps no other method out", async () => {
   const { client, post } = await started();
-  const watch = async () => {
-    const stream = client.stream("Watch", "Watch");
-    stream.send({ create_request: { key } });
-    await stream.until(() => stream.responses.length > 0 || stream.end !== null);
-    return stream;
-  };
+  const watch = () => watching(client);
   const streams = await Promise.all(Array.from({ length: 9 }, watch));
   expect(streams.flatMap(({ end }) => end ?? [])).toEqual([REFUSED]);
   expect(await post("watch", "{}")).toContain("too many requests");
@@ -68,9 +71,7 @@ test("calls give their room back however they end", async () => {
 test("streams give their room back when their connection breaks", async () => {
   const { served, client } = await started();
   const watch = async () => {
-    const stream = client.stream("Watch", "Watch");
-    stream.send({ create_request: { key } });
-    await stream.until(() => stream.responses.length > 0 || stream.end !== null);
+    const stream = await watching(client);
     const { end } = stream;
     stream.cancel();
     return end;
