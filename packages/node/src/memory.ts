@@ -134,11 +134,21 @@ export type MemoryShares = {
   readonly catchUpBytes: number;
   /** The maximal size of the commands that clients wait for. Their long requests have the same limit, and so have incomplete ones. */
   readonly pendingBytes: number;
+  /** The size of the unapplied commands in a leader's log from which on it lets further ones wait. */
+  readonly unappliedBytes: number;
   /** The maximal memory of all open calls of clients, without their long requests and answers. */
   readonly callBytes: number;
   /** The size of the data that wait for clients from which on little more is queued. They are outside the heap. */
   readonly unreadBytes: number;
 };
+
+/** A limit does not fall below this part of its share, so that its work goes on. */
+const LEAST_PART = 1 / 8;
+
+/** What is left of a share while others take `takenBytes`. Long writes and answers can't all have their full shares at once. */
+export function leftOf(shareBytes: number, takenBytes: number): number {
+  return Math.max(shareBytes * LEAST_PART, shareBytes - takenBytes);
+}
 
 /** About what a member without data needs, with the space for new objects. */
 const BASIC_BYTES = 96 * MEBIBYTE;
@@ -157,6 +167,7 @@ export function memoryShares(heapBytes: number = usableHeapBytes()): MemoryShare
     sessionBytes: heapBytes / 8,
     catchUpBytes: heapBytes / 8,
     pendingBytes: free / 3,
+    unappliedBytes: free / 16,
     callBytes: free / 2,
     unreadBytes: heapBytes / 4,
   };

@@ -3,6 +3,7 @@
  * while it is read, which takes longer.
  */
 
+import { leftOf } from "../memory.ts";
 import type { UnaryContext } from "./transport/transport.ts";
 
 /** Memory has no room for this answer as a whole. */
@@ -19,11 +20,18 @@ type Room = {
 const SHARE_BYTES_MIN = 256 * 1024;
 
 export class AnswerRoom {
-  readonly #bytesMax: number;
+  readonly #shareBytes: number;
+  readonly #writeBytes: () => number;
   #taken = 0;
 
-  constructor(bytesMax: number) {
-    this.#bytesMax = bytesMax;
+  /** @param writeBytes the memory that writes take now. Reads give way, since they can do with less. */
+  constructor(shareBytes: number, writeBytes: () => number = () => 0) {
+    this.#shareBytes = shareBytes;
+    this.#writeBytes = writeBytes;
+  }
+
+  get #bytesMax(): number {
+    return leftOf(this.#shareBytes, this.#writeBytes());
   }
 
   /** The size of all answers that count here. */

@@ -86,7 +86,7 @@ export class ApiMember {
     this.backend = backend;
     this.onFault = onFault;
     this.limits = limits;
-    this.answerRoom = new AnswerRoom(limits.answerBytes ?? memoryShares().answerBytes);
+    this.answerRoom = new AnswerRoom(limits.answerBytes ?? memoryShares().answerBytes, () => backend.writeBytes ?? 0);
     this.watcherRoom = new WatcherRoom(limits.watcherBytes ?? memoryShares().watcherBytes);
     this.unreadRoom = new UnreadRoom(limits.unreadBytes ?? memoryShares().unreadBytes);
     this.longRequests = new PendingBytes(limits.longRequestBytes ?? memoryShares().pendingBytes);

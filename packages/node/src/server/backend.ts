@@ -104,6 +104,8 @@ export interface Backend {
    * function that stops this.
    */
   onApplied(listener: (store: StoreState) => void): () => void;
+  /** The memory that writes take now, with their expected results, beyond the usual size of the log. */
+  readonly writeBytes?: number;
   readonly term: number;
   /** Null if no leader is known. */
   readonly leader: MemberId | null;

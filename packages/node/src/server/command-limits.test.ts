@@ -1,18 +1,31 @@
 /** Every accepted command can be written everywhere: to the log, messages, stored answers of sessions, and their snapshots. */
 
+import { sizeOf } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { encode } from "../codec.ts";
 import { peerLimits } from "../peers/index.ts";
-import { contentOf, storeMachine, TXN_NESTING_MAX } from "../store/index.ts";
+import { contentOf, passWorkOf, storeMachine, TXN_NESTING_MAX } from "../store/index.ts";
+import type { StoreState } from "../store/index.ts";
 import { del, get, put } from "../store/testing/requests.ts";
 import { after, run } from "../store/testing/run.ts";
 import type { ClientCommand, Compare, DeleteRangeOp, RangeOp, StoreOp, TxnOp } from "../store/types.ts";
-import { demandFitting, isBearable, isSendable, isTooMuchWork, mayBeUnbearable } from "./command-limits.ts";
+import {
+  bytesAheadMax,
+  bytesReadBy,
+  demandFitting,
+  isSendable,
+  isTooMuchWork,
+  mayBeUnbearable,
+} from "./command-limits.ts";
 import { once } from "./session-machine.ts";
 
 function txn(...success: readonly StoreOp[]): TxnOp {
   return { type: "txn", compare: [], success, failure: [] };
+}
+
+function isBearable(store: StoreState, command: ClientCommand, bytesMax: number): boolean {
+  return bytesReadBy(store, command) <= bytesMax;
 }
 
 /** Transactions nested in one another, up to this depth. */
@@ -195,6 +208,15 @@ describe("a transaction that goes through the same keys again and again", () => 
       expect([isRefused(command), mayBeUnbearable(command)]).toEqual([true, true]);
     }
     expect([isRefused(asking(8)), mayBeUnbearable(asking(8))]).toEqual([false, false]);
+  });
+
+  test("waits for the puts before it, unless these can't add more than the limit to its work", () => {
+    const request = { type: "sessionRequest", client: "1", sequence: 1, acknowledged: 1, command: asking(9) } as const;
+    expect([put("a", "1"), asking(8)].map(bytesAheadMax)).toEqual([Infinity, Infinity]);
+    expect(bytesAheadMax(request)).toBe(bytesAheadMax(asking(9)));
+    const smallest = put("key/", "");
+    const added = 1_000 * passWorkOf(after(smallest));
+    expect((bytesAheadMax(asking(1_000)) / sizeOf(smallest)) * added).toBeLessThanOrEqual(4 * 1024 ** 3);
   });
 
   test("is taken if the store is small, its ranges don't overlap, or only one branch is carried out", () => {

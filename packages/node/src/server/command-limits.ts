@@ -22,13 +22,15 @@ const ANSWER_BYTES = memoryShares().answerBytes;
 const PASSES_MAX = 8;
 const WORK_MAX = 4 * 1024 ** 3;
 
-/** @throws MemberError `tooLarge`, `tooMuchData` or `tooMuchWork` */
-export function demandFitting(store: StoreState, command: ClientCommand, bytesMax: number = ANSWER_BYTES): void {
+/** Returns the approximate size of what the command reads. @throws MemberError `tooLarge`, `tooMuchData` or `tooMuchWork` */
+export function demandFitting(store: StoreState, command: ClientCommand, bytesMax: number = ANSWER_BYTES): number {
   // Most commands are puts far below the limits, and a put reads only one key.
-  if (command.type === "put" && command.key.length + command.value.length < BYTES_MAX / 2) return;
+  if (command.type === "put" && command.key.length + command.value.length < BYTES_MAX / 2) return 0;
   if (!isSendable(command)) throw new MemberError("tooLarge");
-  if (!isBearable(store, command, bytesMax)) throw new MemberError("tooMuchData");
+  const bytes = bytesReadBy(store, command);
+  if (bytes > bytesMax) throw new MemberError("tooMuchData");
   if (isTooMuchWork(store, command)) throw new MemberError("tooMuchWork");
+  return bytes;
 }
 
 /** Whether the command fits into a message between members. The store limits its depth: `TXN_NESTING_MAX`. */
@@ -46,13 +48,10 @@ export function isSendable(command: Plain): boolean {
   return true;
 }
 
-/**
- * Whether members have memory for all that the command reads. Otherwise it would end each of them, and do so again
- * at the next start.
- */
-export function isBearable(store: StoreState, command: ClientCommand, bytesMax: number = ANSWER_BYTES): boolean {
-  if (command.type === "sessionRequest") return isBearable(store, command.command, bytesMax);
-  return (command.type !== "txn" && command.type !== "deleteRange") || reachOf(store, command) <= bytesMax;
+/** Members need memory for all that a command reads. Otherwise it would end each of them, and do so again at the next start. */
+export function bytesReadBy(store: StoreState, command: ClientCommand): number {
+  if (command.type === "sessionRequest") return bytesReadBy(store, command.command);
+  return command.type === "txn" || command.type === "deleteRange" ? reachOf(store, command) : 0;
 }
 
 /** Whether the command reads the same data so often that later commands would wait too long, and so would the next start. */
@@ -60,6 +59,19 @@ export function isTooMuchWork(store: StoreState, command: ClientCommand, workMax
   if (command.type === "sessionRequest") return isTooMuchWork(store, command.command, workMax);
   if (command.type !== "txn" || scansIn(command) <= PASSES_MAX) return false;
   return scanWorkOf(store, command) > Math.max(workMax, PASSES_MAX * passWorkOf(store));
+}
+
+/** A put adds at most so much work to each later scan, for each of its bytes. Small ones add most. */
+const WORK_PER_BYTE = 6;
+
+/**
+ * The leader judges a command's work again by its own store. That lacks the commands which are not applied yet, so these must be
+ * too small to add much.
+ */
+export function bytesAheadMax(command: ClientCommand): number {
+  if (command.type === "sessionRequest") return bytesAheadMax(command.command);
+  const scans = command.type === "txn" ? scansIn(command) : 0;
+  return scans <= PASSES_MAX ? Infinity : WORK_MAX / (WORK_PER_BYTE * scans);
 }
 
 /** Whether these two depend on the store. A member that lags behind would then judge by too little data, so it has to catch up first. */

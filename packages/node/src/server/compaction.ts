@@ -98,6 +98,11 @@ export class Compaction {
     return this.#applied.bytes;
   }
 
+  /** The size of the applied commands that are still in the log. */
+  get loggedBytes(): number {
+    return this.#applied.bytes - this.#cut.bytes;
+  }
+
   /** A single command can change all keys. */
   onApplied(command: Plain, now: number, changed = 1): void {
     const { commands, bytes, changes } = this.#applied;

@@ -26,6 +26,11 @@ export class Deadlines {
     if (this.#cancel === null) this.#arm();
   }
 
+  /** The time until a call expires. 0 if it has ended. */
+  leftMs(number: number): number {
+    return Math.max(0, (this.#due.get(number) ?? 0) - this.#clock.now());
+  }
+
   delete(number: number): void {
     this.#due.take(number);
   }

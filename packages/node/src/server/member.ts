@@ -171,8 +171,9 @@ export class Member implements Backend {
     if (mayBeUnbearable(command, answerBytes) || this.#space.wouldRaise(command)) {
       await this.#catchingUp.during(bytesOf(command), () => this.#replication.linearize());
     }
+    let resultBytes: number;
     try {
-      demandFitting(this.store(), command, answerBytes);
+      resultBytes = demandFitting(this.store(), command, answerBytes);
     } catch (error) {
       // It may have been carried out while the store was smaller, or through a member with more memory.
       const answer = isSendable(command) ? (this.#replication.repeatedAnswerTo?.(command) ?? null) : null;
@@ -189,7 +190,8 @@ export class Member implements Backend {
     }
     try {
       const { spans } = this.#options;
-      const proposed = () => this.#space.whilePending(command, () => this.#replication.propose(command, onlyTo));
+      const proposed = () =>
+        this.#space.whilePending(command, () => this.#replication.propose(command, onlyTo, resultBytes));
       const result = await (spans?.run("propose", { "quorate.command": command.type }, proposed) ?? proposed());
       // Its client may write at once what there is room for now.
       const { type } = command.type === "sessionRequest" ? command.command : command;
@@ -410,6 +412,10 @@ export class Member implements Backend {
 
   get pending(): number {
     return this.#replication.pending;
+  }
+
+  get writeBytes(): number {
+    return this.#replication.writeBytes ?? 0;
   }
 
   /** Whether the disk does not answer. */

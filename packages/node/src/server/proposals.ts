@@ -9,79 +9,34 @@
 import { sizeOf } from "@quorate/core";
 import type { NodeId, Plain } from "@quorate/core";
 import { InFlight } from "../in-flight.ts";
-import type { Clock } from "../shell/clock.ts";
 import type { Addressed } from "./command-origin.ts";
 import { MemberError } from "./backend.ts";
 import { Deadlines } from "./deadlines.ts";
+import { ForwardedLots, OVERLOADED } from "./forwarded-lots.ts";
+import { fitting } from "./lots.ts";
+import type { Size } from "./lots.ts";
 import { OVERDUE_SHARE } from "./overload.ts";
+import type { Handed, Pending, ProposalsOptions } from "./proposals-types.ts";
 import { TakenLots } from "./taken-lots.ts";
-import type { Forwarded, ForwardVerdict } from "./taken-lots.ts";
+import type { ForwardVerdict } from "./taken-lots.ts";
+import { Unapplied } from "./unapplied.ts";
+import type { Progress } from "./unapplied.ts";
 
-type Pending<C extends Plain, R> = {
-  readonly addressed: Addressed<C>;
-  readonly resolve: (result: R) => void;
-  readonly reject: (error: MemberError) => void;
-  readonly bytes: number;
-  /** The only leader that may get it. Null if any may. */
-  readonly onlyTo: NodeId | null;
-  /** Null unless it was handed over and not refused since. */
-  handed: Handed | null;
-};
-
-/** One for each lot, with the number of leaders that this member had known when it handed the lot over. */
-type Handed = { readonly leaders: number };
-
-export type ProposalsOptions<C extends Plain> = {
-  /** Identifies this life of this member; no other life of any member has the same origin. */
-  readonly origin: string;
-  readonly clock: Clock;
-  readonly timeoutMs: number;
-  readonly pendingMax: number;
-  /** The approximate size of all commands in progress, unless there is only one. */
-  readonly pendingBytesMax: () => number;
-  /** The approximate size of commands sent to the leader at once, so that a message does not become too long. */
-  readonly lotBytes: number;
-  /** The approximate size of commands that a leader may have been sent without having answered. The others wait here. */
-  readonly unansweredBytesMax: number;
-  /** The time before refused commands are handed over again. */
-  readonly retryMs: number;
-  /** See `TakenLots`. */
-  readonly verdictMs: number;
-  /** Sends commands to the leader. Rejects if their result is unknown; "unsent" means that they were certainly not sent. */
-  readonly forward: (
-    leader: NodeId,
-    commands: readonly Addressed<C>[],
-  ) => Promise<ForwardVerdict | { readonly type: "unsent" }>;
-  /** Called when there are commands to gather. */
-  readonly wake: () => void;
-  readonly leader: () => NodeId | null;
-  /** Resolves when this member has applied everything that is committed now. */
-  readonly linearize: () => Promise<void>;
-  /** Whether this member accepts so many new commands, its own or forwarded ones. See `Overload`. */
-  readonly admits: (count: number) => boolean;
-  /** Whether a command is accepted without that question. */
-  readonly isUpkeep: (command: C) => boolean;
-  /** Asked at the last moment before a command goes to the protocol here. By default all may. */
-  readonly mayLog?: (command: C) => boolean;
-};
-
-/**
- * The number of commands that are handed over at once. A leader refuses all of a lot that it has no room for, so one with most of
- * what may be uncommitted would be refused again and again.
- */
-const LOT_COMMANDS_MAX = 4_096;
-
-/** The reason of an overloaded leader's refusal. Sending the commands again and again would only add to its work. */
-const OVERLOADED = "overloaded";
+/** A command is not refused for being late while it has this share of its timeout left. */
+const EARLY_SHARE = 3 / 4;
 
 export class Proposals<C extends Plain, R> {
   readonly #options: ProposalsOptions<C>;
   readonly #pending = new InFlight<Pending<C, R>>();
   readonly #deadlines: Deadlines;
   #queue: Pending<C, R>[] = [];
-  #forwarded: (Forwarded<C> & { readonly arrivedAt: number })[] = [];
+  readonly #forwarded: ForwardedLots<C>;
+  readonly #unapplied = new Unapplied();
   readonly #taken: TakenLots<C>;
   #pendingBytes = 0;
+  #resultBytes = 0;
+  /** The time that the last command has taken after it was handed over. */
+  #takenMs = 0;
   /** The size of the commands that have timed out in the queue, and are still there. */
   #expiredBytes = 0;
   /** What the present leader has been sent and has not answered. */
@@ -91,11 +46,14 @@ export class Proposals<C extends Plain, R> {
   /** The number of leaders that this member has known. */
   #leaders = 0;
   #number = 0;
+  /** Whether commands wait until earlier ones are applied. */
+  #isHeld = false;
   #isStopped = false;
   #cancelRetry: (() => void) | null = null;
 
   constructor(options: ProposalsOptions<C>) {
     this.#options = options;
+    this.#forwarded = new ForwardedLots(options);
     this.#taken = new TakenLots(options.clock, options.verdictMs);
     this.#deadlines = new Deadlines(options.clock, options.timeoutMs, (number) => {
       this.#giveUp(number);
@@ -106,8 +64,22 @@ export class Proposals<C extends Plain, R> {
     return this.#pending.size;
   }
 
+  get pendingBytes(): number {
+    return this.#pendingBytes;
+  }
+
+  /** The expected size of the results of all commands in progress. */
+  get resultBytes(): number {
+    return this.#resultBytes;
+  }
+
+  /** Whether a client of this member waits for the command's result. */
+  awaits({ origin, number }: Addressed<C>): boolean {
+    return origin === this.#options.origin && this.#pending.has(number);
+  }
+
   /** @throws MemberError (by rejection) `notLeader` if another member than `onlyTo` leads, or `mayLog` refuses. The command is then not in the order. */
-  propose(command: C, onlyTo: NodeId | null = null): Promise<R> {
+  propose(command: C, onlyTo: NodeId | null = null, resultBytes = 0): Promise<R> {
     return new Promise((resolve, reject) => {
       if (this.#isStopped) {
         reject(new MemberError("stopped"));
@@ -115,14 +87,15 @@ export class Proposals<C extends Plain, R> {
       }
       const bytes = sizeOf(command);
       const { pendingMax, pendingBytesMax, admits, isUpkeep } = this.#options;
-      const isLong = this.#pending.size > 0 && this.#pendingBytes + bytes > pendingBytesMax();
+      const isLong = this.#pending.size > 0 && this.#pendingBytes + bytes > pendingBytesMax(bytes);
       if (isLong || this.#pending.size >= pendingMax || !(isUpkeep(command) || admits(1))) {
         reject(new MemberError("tooManyRequests"));
         return;
       }
       this.#number += 1;
       const addressed = { origin: this.#options.origin, number: this.#number, command };
-      const pending: Pending<C, R> = { addressed, resolve, reject, bytes, onlyTo, handed: null };
+      const pending: Pending<C, R> = { addressed, resolve, reject, bytes, resultBytes, onlyTo, handed: null };
+      this.#resultBytes += resultBytes;
       this.#pendingBytes += bytes;
       this.#pending.set(this.#number, pending);
       this.#deadlines.add(this.#number);
@@ -142,13 +115,13 @@ export class Proposals<C extends Plain, R> {
         answer(this.#isStopped ? { type: "refused", reason: "stopped" } : { type: "applied" });
         return;
       }
-      const { admits, isUpkeep, clock } = this.#options;
-      this.#refuseOverdue();
+      const { admits, isUpkeep } = this.#options;
+      this.#forwarded.refuseOverdue();
       if (!commands.every(({ command }) => isUpkeep(command)) && !admits(commands.length)) {
         answer({ type: "refused", reason: OVERLOADED });
         return;
       }
-      this.#forwarded.push({ commands, answer, forget, arrivedAt: clock.now() });
+      this.#forwarded.add({ commands, answer, forget });
       this.#options.wake();
     });
   }
@@ -156,8 +129,7 @@ export class Proposals<C extends Plain, R> {
   /** The commands to broadcast now. If this member does not accept them, sends them to the leader and returns none. */
   gather(isAccepting: boolean): readonly Addressed<C>[] {
     if (isAccepting) return this.#takeLot();
-    for (const { answer } of this.#forwarded) answer({ type: "refused", reason: "notLeader" });
-    this.#forwarded = [];
+    this.#forwarded.refuseAll("notLeader");
     const leader = this.#options.leader();
     if (leader !== null) this.#forwardQueue(leader);
     return [];
@@ -169,6 +141,11 @@ export class Proposals<C extends Plain, R> {
     if (command.origin !== this.#options.origin) return;
     const pending = this.#remove(command.number);
     pending?.resolve(result);
+  }
+
+  /** Call it after each turn: see `Unapplied`. */
+  onTurn(logged: Progress, unlogged?: Progress): void {
+    if (this.#unapplied.update(logged, unlogged) && this.#isHeld) this.#options.wake();
   }
 
   /** The protocol has refused a broadcast of `commands`. */
@@ -189,6 +166,7 @@ export class Proposals<C extends Plain, R> {
   /** Another member leads now, or the same in another term. */
   onNewLeader(): void {
     this.#leaders += 1;
+    this.#takenMs = 0;
     this.#giveUpLost(this.#pending.all());
   }
 
@@ -203,47 +181,71 @@ export class Proposals<C extends Plain, R> {
     this.#deadlines.stop();
     this.#endRetry();
     for (const { reject } of this.#pending.all()) reject(new MemberError("stopped"));
-    for (const { answer } of this.#forwarded) answer({ type: "refused", reason: "stopped" });
+    this.#forwarded.refuseAll("stopped");
     this.#pending.clear();
-    this.#forwarded = [];
     this.#queue = [];
   }
 
   /** As much of this member's own commands as fits into a lot, and as much of others. The rest waits, so that no turn becomes long. */
   #takeLot(): readonly Addressed<C>[] {
-    const { lotBytes } = this.#options;
-    this.#refuseForOtherLeaders();
-    this.#dropTimedOut();
-    const own = this.#takeOwnLot({ leaders: this.#leaders }).filter(({ addressed }) => this.#passOwn(addressed));
-    const sizeOfLot = ({ commands }: Forwarded<C>): Size => ({ bytes: sizeOf(commands), count: commands.length });
-    const forwarded = this.#forwarded
-      .splice(0, fitting(this.#forwarded, sizeOfLot, lotBytes))
-      .flatMap((lot) => this.#passForwarded(lot));
-    for (const lot of forwarded) this.#taken.add(lot);
-    if (this.#queue.length > 0 || this.#forwarded.length > 0) this.#options.wake();
-    return [...own.map(({ addressed }) => addressed), ...forwarded.flatMap(({ commands }) => commands)];
+    if (this.#queue.length === 0 && this.#forwarded.isEmpty) return [];
+    if (this.#unapplied.bytes >= (this.#options.unappliedBytesMax?.() ?? Infinity)) return this.#hold();
+    this.#cleanQueue();
+    const ownMax = this.#queue[0] === undefined ? Infinity : this.#sizeOf(this.#queue[0]).aheadMax;
+    const forwardedMax = this.#forwarded.aheadMax;
+    // If only that command waited, the others would keep the log from becoming short.
+    if (this.#unapplied.bytes > Math.min(ownMax, forwardedMax)) return this.#hold();
+    const commands =
+      forwardedMax < ownMax
+        ? [...this.#logForwarded(), ...this.#logOwn()]
+        : [...this.#logOwn(), ...this.#logForwarded()];
+    if (this.#queue.length > 0 || !this.#forwarded.isEmpty) this.#options.wake();
+    return commands;
   }
 
-  #passOwn({ command, number }: Addressed<C>): boolean {
-    if (this.#options.mayLog?.(command) ?? true) return true;
-    this.#remove(number)?.reject(new MemberError("notLeader"));
-    return false;
-  }
-
-  /** A verdict is for a whole lot. So a command that is left out times out at its sender, and does not hold up the others. */
-  #passForwarded({ commands: all, answer, forget }: Forwarded<C>): readonly Forwarded<C>[] {
-    const commands = all.filter(({ command }) => this.#options.mayLog?.(command) ?? true);
-    if (commands.length > 0) return [{ commands, answer, forget }];
-    answer({ type: "refused", reason: "notAllowed" });
+  #hold(): readonly [] {
+    this.#isHeld = true;
     return [];
   }
 
-  /** If the disk is slow, lots wait here and not in the log. Their senders give them up, and send more. */
-  #refuseOverdue(): void {
-    const { clock, timeoutMs } = this.#options;
-    const recent = this.#forwarded.findIndex(({ arrivedAt }) => clock.now() - arrivedAt < timeoutMs * OVERDUE_SHARE);
-    const overdue = this.#forwarded.splice(0, recent === -1 ? Infinity : recent);
-    for (const { answer } of overdue) answer({ type: "refused", reason: OVERLOADED });
+  #logOwn(): readonly Addressed<C>[] {
+    const lot = this.#takeOwnLot(this.#handedNow(), this.#unapplied.bytes);
+    this.#unapplied.add(lot.reduce((sum, { bytes }) => sum + bytes, 0));
+    return lot.map(({ addressed }) => addressed).filter((addressed) => this.#passOwn(addressed));
+  }
+
+  #logForwarded(): readonly Addressed<C>[] {
+    if (this.#forwarded.isEmpty) return [];
+    const { lots, bytes } = this.#forwarded.take(this.#unapplied.bytes);
+    this.#unapplied.add(bytes);
+    for (const lot of lots) this.#taken.add(lot);
+    return lots.flatMap(({ commands }) => commands);
+  }
+
+  #passOwn({ command, number }: Addressed<C>): boolean {
+    const { mayLog, isTooMuchWork } = this.#options;
+    const isRefused = isTooMuchWork?.(command) ?? false;
+    if (!isRefused && (mayLog?.(command) ?? true)) return true;
+    // A session may have carried it out before. The client's next try gets that answer, or the reason.
+    this.#remove(number)?.reject(new MemberError(isRefused ? "tooManyRequests" : "notLeader"));
+    return false;
+  }
+
+  #cleanQueue(): void {
+    this.#refuseForOtherLeaders();
+    if (this.#isHeld) this.#refuseLate();
+    this.#isHeld = false;
+    this.#dropTimedOut();
+  }
+
+  /** Otherwise, under too much load, each command would be handed over just before its timeout, and none would end in time. */
+  #refuseLate(): void {
+    const { timeoutMs, isUpkeep } = this.#options;
+    const neededMs = Math.min(this.#takenMs + timeoutMs * (1 - OVERDUE_SHARE), timeoutMs * EARLY_SHARE);
+    for (const { addressed } of this.#queue) {
+      if (this.#deadlines.leftMs(addressed.number) >= neededMs) return;
+      if (!isUpkeep(addressed.command)) this.#remove(addressed.number)?.reject(new MemberError("tooManyRequests"));
+    }
   }
 
   #refuseForOtherLeaders(): void {
@@ -259,8 +261,16 @@ export class Proposals<C extends Plain, R> {
     this.#expiredBytes = 0;
   }
 
-  #takeOwnLot(handed: Handed, countMax = Infinity): readonly Pending<C, R>[] {
-    const count = fitting(this.#queue, ({ bytes }) => ({ bytes, count: 1 }), this.#options.lotBytes);
+  #handedNow(): Handed {
+    return { at: this.#options.clock.now(), leaders: this.#leaders };
+  }
+
+  #sizeOf({ bytes, addressed }: Pending<C, R>): Size {
+    return { bytes, count: 1, aheadMax: this.#options.bytesAheadMax?.(addressed.command) ?? Infinity };
+  }
+
+  #takeOwnLot(handed: Handed, ahead: number, countMax = Infinity): readonly Pending<C, R>[] {
+    const count = fitting(this.#queue, (pending) => this.#sizeOf(pending), this.#options.lotBytes, ahead);
     const lot = this.#queue.splice(0, Math.min(count, countMax));
     for (const pending of lot) pending.handed = handed;
     return lot;
@@ -275,14 +285,14 @@ export class Proposals<C extends Plain, R> {
     const unanswered = this.#unanswered;
     const hasRoom = (): boolean => unanswered.bytes < this.#options.unansweredBytesMax;
     // Each new command causes a turn. The queue can be long, so it is not looked through, nor sent, in each of them.
+    if (!hasRoom()) this.#isHeld = true;
     if (this.#cancelRetry !== null || !hasRoom()) return;
-    this.#refuseForOtherLeaders();
-    this.#dropTimedOut();
+    this.#cleanQueue();
     while (this.#queue.length > 0 && hasRoom()) {
-      const handed = { leaders: this.#leaders };
+      const handed = this.#handedNow();
       // An overloaded leader refuses a mixed lot. Its upkeep is then the first in the queue, and is sent alone.
       const firstOther = this.#queue.findIndex(({ addressed }) => !this.#options.isUpkeep(addressed.command));
-      const lot = this.#takeOwnLot(handed, firstOther > 0 ? firstOther : Infinity);
+      const lot = this.#takeOwnLot(handed, 0, firstOther > 0 ? firstOther : Infinity);
       const bytes = lot.reduce((sum, pending) => sum + pending.bytes, 0);
       unanswered.bytes += bytes;
       void this.#forwardTo(leader, lot, handed).then(() => {
@@ -291,6 +301,7 @@ export class Proposals<C extends Plain, R> {
         if (this.#queue.length > 0 && this.#cancelRetry === null) this.#options.wake();
       });
     }
+    this.#isHeld = this.#queue.length > 0;
   }
 
   async #forwardTo(leader: NodeId, lot: readonly Pending<C, R>[], handed: Handed): Promise<void> {
@@ -358,21 +369,10 @@ export class Proposals<C extends Plain, R> {
   #remove(number: number): Pending<C, R> | null {
     this.#deadlines.delete(number);
     const pending = this.#pending.take(number) ?? null;
-    this.#pendingBytes -= pending?.bytes ?? 0;
+    if (pending === null) return null;
+    this.#pendingBytes -= pending.bytes;
+    this.#resultBytes -= pending.resultBytes;
+    if (pending.handed !== null) this.#takenMs = this.#options.clock.now() - pending.handed.at;
     return pending;
   }
-}
-
-type Size = { readonly bytes: number; readonly count: number };
-
-/** How many of the first items fit into a lot of so many bytes: at least one. */
-function fitting<T>(items: readonly T[], sizeOfItem: (item: T) => Size, bytesMax: number): number {
-  let [bytes, count] = [0, 0];
-  const end = items.findIndex((item) => {
-    const size = sizeOfItem(item);
-    bytes += size.bytes;
-    count += size.count;
-    return bytes > bytesMax || count > LOT_COMMANDS_MAX;
-  });
-  return end === -1 ? items.length : Math.max(1, end);
 }

@@ -12,6 +12,7 @@ export function* relievedWork(
   command: StoreCommand,
   saver: Pick<StateSaver, "onSwept" | "relieve">,
   storage: Pick<Storage<unknown>, "changedBytes">,
+  keptBytesMax?: number,
 ): Generator<Promise<void> | null, void> {
   let write: Promise<void> | null = null;
   let { changedBytes } = storage;
@@ -20,7 +21,7 @@ export function* relievedWork(
     saver.onSwept(0, archivedBetween(before, after), storage.changedBytes - changedBytes);
     write = saver.relieve(() => pagesOf(after));
   };
-  for (const _ of workOut(store, command, onStep)) {
+  for (const _ of workOut(store, command, { onStep, keptBytesMax })) {
     yield write;
     write = null;
     ({ changedBytes } = storage);

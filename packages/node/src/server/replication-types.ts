@@ -62,7 +62,7 @@ export type Replication = {
   /** Resolves once all entries that were known to be committed at the start are applied. */
   readonly ready: Promise<void>;
   /** See `Proposals`. */
-  propose(command: ClientCommand, onlyTo?: NodeId | null): Promise<StoreResult>;
+  propose(command: ClientCommand, onlyTo?: NodeId | null, resultBytes?: number): Promise<StoreResult>;
   /** The answer to a session's request that this member has applied before, or null. */
   repeatedAnswerTo?(command: ClientCommand): StoreResult | null;
   linearize(): Promise<void>;
@@ -109,6 +109,8 @@ export type Replication = {
   readonly loggedAddresses: ReadonlyMap<MemberId, readonly string[]>;
   readonly view: ProtocolView;
   readonly pending: number;
+  /** See `Backend`. */
+  readonly writeBytes?: number;
   readonly isHung: boolean;
   /** A member without others saves its state and cuts its log there, so that its next start need not read the log. */
   cutBeforeStop(): Promise<void>;

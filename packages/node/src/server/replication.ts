@@ -12,7 +12,7 @@
 // Long for a reason: what the rest of the node asks of the protocol goes through this one class.
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { isRecord, isTotalOrderOutput, replica } from "@quorate/core";
+import { isTotalOrderOutput, replica } from "@quorate/core";
 import type { Applied, NodeId, Plain, Protocol, Replica, Signature, State } from "@quorate/core";
 import type { TotalOrderProtocol, TotalOrderView } from "@quorate/core";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
@@ -27,6 +27,8 @@ import {
   diskSizeOf,
   isCrowdedFor,
   isSwept,
+  KEPT_BYTES_MAX,
+  KEPT_BYTES_MIN,
   membersIn,
   membersOf,
   pagesOf,
@@ -35,22 +37,23 @@ import {
   Sweeper,
 } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
-import type { ClientCommand, Member, MemberId, StoreCommand, StoreResult } from "../store/types.ts";
+import type { ClientCommand, Member, MemberId, StoreResult } from "../store/types.ts";
 import { Applier } from "./applier.ts";
 import type { ReplicaOutput } from "./applier.ts";
 import { addressed, commandIn } from "./command-origin.ts";
-import type { AddressedMachine } from "./command-origin.ts";
+import { bytesAheadMax, isTooMuchWork } from "./command-limits.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { relievedWork } from "./relieved-work.ts";
 import { segmenterOf } from "./segmenting.ts";
 import { addsOrRemoves, CommittedMembers } from "./committed-members.ts";
 import { HeldTimers } from "./held-timers.ts";
 import { Inbox } from "./inbox.ts";
+import { machine, otherThanPut } from "./logged-commands.ts";
+import type { AddressedStore } from "./logged-commands.ts";
 import { addressesIn } from "./logged-members.ts";
 import { Outbox } from "./outbox.ts";
 import { isUpkeep, Overload } from "./overload.ts";
 import { once, repeatedAnswerTo, withStore } from "./session-machine.ts";
-import type { Once } from "./session-machine.ts";
 import { withOwnTime } from "./session-room.ts";
 import type { Replication, ReplicationOptions } from "./replication-types.ts";
 import { RepeatedAnswers } from "./repeated-answers.ts";
@@ -60,10 +63,7 @@ import { withApplyFailures } from "./apply-failures.ts";
 import type { Acknowledged } from "./member-words.ts";
 import { Proposals } from "./proposals.ts";
 import type { ForwardVerdict } from "./taken-lots.ts";
-
-type AddressedStore = AddressedMachine<Once>;
-
-const machine = addressed(once);
+import { WriteRoom } from "./write-room.ts";
 
 /** The maximum size of commands that are sent to the leader, or handed to the protocol, at once. */
 const LOT_BYTES = 2 * 1024 * 1024;
@@ -79,6 +79,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #options: Omit<ReplicationOptions<S>, "durable">;
   readonly #config: S["config"];
   readonly #proposals: Proposals<ClientCommand, StoreResult>;
+  readonly #room: WriteRoom;
   readonly #reads: LinearizableReads;
   readonly #applier: Applier<AddressedStore>;
   readonly #saver: StateSaver;
@@ -113,9 +114,17 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const retryMs = setup.heartbeatMs / 4;
     const common = { origin: options.origin, clock, timeoutMs: requestTimeoutMs, pendingMax, retryMs, wake };
     this.#overload = new Overload(runnable, this.#config, requestTimeoutMs);
+    const shares = options.commonShares ?? memoryShares;
+    this.#room = new WriteRoom({
+      shareBytes: () => shares().pendingBytes,
+      own: () => this.#proposals,
+      logBytes: () => this.#saver.loggedBytes + this.#applier.waitingBytes,
+      usualLogBytes: options.compaction.bytes,
+    });
     this.#proposals = new Proposals({
       ...common,
-      pendingBytesMax: () => (options.commonShares ?? memoryShares)().pendingBytes,
+      pendingBytesMax: (bytes) => this.#room.pendingBytesMax(bytes),
+      unappliedBytesMax: () => shares().unappliedBytes,
       lotBytes: LOT_BYTES,
       unansweredBytesMax: UNANSWERED_BYTES,
       verdictMs: setup.electionMs / 2,
@@ -125,6 +134,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       admits: (count) => !this.#isAccepting || this.#overload.admits(count),
       isUpkeep,
       mayLog: (command) => listener.mayLog?.(command) ?? true,
+      isTooMuchWork: (command) => isTooMuchWork(this.store, command),
+      bytesAheadMax,
     });
     const waits = { slowMs: setup.heartbeatMs / 2, lostMs: setup.electionMs / 2 };
     this.#reads = new LinearizableReads({ ...common, ...waits, hasLeader: () => this.#knownLeader() !== null });
@@ -163,8 +174,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       hasWorkLeft: !isSwept(found.state.machine),
       now,
       workOut: ({ machine: store }, delivered) => {
-        const command = otherThanPut(delivered);
-        return command === null ? null : relievedWork(store, command, this.#saver, storage);
+        const next = otherThanPut(delivered);
+        if (next === null) return null;
+        const keptBytes = this.#proposals.awaits(next) ? KEPT_BYTES_MAX : KEPT_BYTES_MIN;
+        return relievedWork(store, next.command, this.#saver, storage, keptBytes);
       },
       tidy: (state) => {
         const { changedBytes } = storage;
@@ -179,8 +192,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       logBytes: options.compaction.bytes,
       isStarting: () => this.#onReady !== null,
       hasToWait: ({ machine: store }, delivered) => {
-        const command = isSwept(store) ? null : otherThanPut(delivered);
-        return command !== null && isCrowdedFor(store, command);
+        const next = isSwept(store) ? null : otherThanPut(delivered);
+        return next !== null && isCrowdedFor(store, next.command);
       },
       room: () => this.#saver.room(),
       relieve: ({ machine: store }) => (isSwept(store) ? null : this.#saver.relieve(() => pagesOf(store))),
@@ -277,8 +290,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     if (!isSwept(this.store)) this.#applier.run();
   }
 
-  propose(command: ClientCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
-    return this.#proposals.propose(command, onlyTo);
+  propose(command: ClientCommand, onlyTo: NodeId | null = null, resultBytes = 0): Promise<StoreResult> {
+    return this.#proposals.propose(command, onlyTo, resultBytes);
   }
 
   repeatedAnswerTo(command: ClientCommand): StoreResult | null {
@@ -432,6 +445,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   get pending(): number {
     return this.#proposals.size;
+  }
+
+  get writeBytes(): number {
+    return this.#room.takenBytes;
   }
 
   get isHung(): boolean {
@@ -625,7 +642,11 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#inbox.release();
     // The last entries may be the protocol's own, which never count as applied.
     const done = this.#applier.isBehind ? this.applied : this.#view.commitIndex;
-    this.#overload.look(this.#options.clock.now(), stateOf(this.#shell.state), done, this.#view.lastIndex);
+    const [state, last] = [stateOf(this.#shell.state), this.#view.lastIndex];
+    // Committed entries are delivered after the running write.
+    const logged = { done: this.#shell.isWriting ? this.applied : done, last };
+    this.#proposals.onTurn(logged, this.#options.runnable.unlogged?.(this.#config, state));
+    this.#overload.look(this.#options.clock.now(), state, done, last);
     if (this.applied >= this.#options.storage.committed || !this.#applier.isBehind) this.#becomeReady();
     this.#options.listener.onTurn(this.#view, hasNews);
   }
@@ -634,15 +655,6 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     this.#onReady?.();
     this.#onReady = null;
   }
-}
-
-/** The store's command in a delivered value. Null for a put: most are, and checking one takes about as long as applying it. */
-function otherThanPut(delivered: Plain): StoreCommand | null {
-  const [command] = commandIn(delivered);
-  if (command === undefined || (isRecord(command) && command["type"] === "put")) return null;
-  if (!machine.isCommand(delivered) || delivered.command.type === "sessionOpen") return null;
-  const { command: of } = delivered;
-  return of.type === "sessionRequest" ? of.command : of;
 }
 
 const NO_ADDRESSES: ReadonlyMap<MemberId, readonly string[]> = new Map();

@@ -70,6 +70,10 @@ export class StateSaver {
     this.#compaction = new Compaction(options.limits);
   }
 
+  get loggedBytes(): number {
+    return this.#compaction.loggedBytes;
+  }
+
   onApplied(command: Plain, changes = 1): void {
     this.#compaction.onApplied(command, this.#options.clock.now(), changes);
   }

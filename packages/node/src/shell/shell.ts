@@ -109,6 +109,11 @@ export class Shell<S extends Signature> {
     return this.#isHung;
   }
 
+  /** Whether the disk is writing. Outputs may wait for that. */
+  get isWriting(): boolean {
+    return this.#flush !== null;
+  }
+
   /** Accepts a message. */
   receive(from: NodeId, message: S["message"]): void {
     if (this.#isStopped || this.#isHung) return;

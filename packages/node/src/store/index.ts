@@ -7,6 +7,7 @@ export type { Events } from "./events.ts";
 export { hashKv, hashKvInSlices } from "./hash.ts";
 export type { KvHash } from "./hash.ts";
 export { indexSizeOf } from "./index-size.ts";
+export { KEPT_BYTES_MAX, KEPT_BYTES_MIN } from "./kept-reads.ts";
 export { keyOf } from "./keys.ts";
 export { workOut } from "./long-commands.ts";
 export { storeMachine } from "./machine.ts";

@@ -17,10 +17,13 @@ import type { StoreState } from "./state.ts";
 import type { KeyValue, RangeOp, RangeResult } from "./types.ts";
 
 /**
- * More than commands are judged by, since that is an estimate. And much more than the largest value, since a read keeps one key
- * beyond its limit, and an answer that is dropped must be certain to be too long for a session.
+ * The limit if no client waits for the answer here. It is much more than the largest value, since a read keeps one key beyond its
+ * limit, and an answer that is dropped must be certain to be too long for a session.
  */
-export const KEPT_BYTES_MAX: number = Math.max(32 * 1024 * 1024, 1.25 * memoryShares().answerBytes);
+export const KEPT_BYTES_MIN: number = 32 * 1024 * 1024;
+
+/** More than commands are judged by, since that is an estimate. */
+export const KEPT_BYTES_MAX: number = Math.max(KEPT_BYTES_MIN, 1.25 * memoryShares().answerBytes);
 
 export class KeptReads {
   readonly #sortedBytesMax: number;

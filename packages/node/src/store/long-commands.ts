@@ -4,8 +4,8 @@ import { onLeaseExpire, onLeaseRevoke } from "./leases.ts";
 import { whole } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { Applied, StoreState } from "./state.ts";
-import type { OnStep } from "./steps.ts";
 import { mayWrite, onDeleteRange, onTxn } from "./txn.ts";
+import type { WorkLimits } from "./txn.ts";
 import type { StoreCommand } from "./types.ts";
 
 type LongCommand = Extract<StoreCommand, { readonly type: "deleteRange" | "txn" | "leaseRevoke" | "leaseExpire" }>;
@@ -38,9 +38,9 @@ function ownerOf(state: StoreState, command: LongCommand): StoreState | LongComm
  * Computes the result of a command, with pauses in which the caller can do other work. `storeMachine.apply` then uses it for
  * the same command and state.
  */
-export function* workOut(state: StoreState, command: StoreCommand, onStep?: OnStep): Slices<void> {
+export function* workOut(state: StoreState, command: StoreCommand, limits?: WorkLimits): Slices<void> {
   if (!isLong(command)) return;
-  const applied = yield* slicesOf(state, command, onStep);
+  const applied = yield* slicesOf(state, command, limits);
   known.set(ownerOf(state, command), { before: state, command, applied });
 }
 
@@ -52,15 +52,15 @@ export function worked(state: StoreState, command: LongCommand): Applied {
   return found?.before === state && found.command === command ? found.applied : whole(slicesOf(state, command));
 }
 
-function slicesOf(state: StoreState, command: LongCommand, onStep?: OnStep): Slices<Applied> {
+function slicesOf(state: StoreState, command: LongCommand, limits: WorkLimits = {}): Slices<Applied> {
   switch (command.type) {
     case "deleteRange":
-      return onDeleteRange(state, command);
+      return onDeleteRange(state, command, limits);
     case "txn":
-      return onTxn(state, command, onStep);
+      return onTxn(state, command, limits);
     case "leaseRevoke":
-      return onLeaseRevoke(state, command, onStep);
+      return onLeaseRevoke(state, command, limits.onStep);
     case "leaseExpire":
-      return onLeaseExpire(state, command, onStep);
+      return onLeaseExpire(state, command, limits.onStep);
   }
 }

@@ -26,8 +26,11 @@ export function onPut(state: StoreState, op: PutOp): Applied {
   return concluded(state, writePut(draftOf(state), op));
 }
 
-export function* onDeleteRange(state: StoreState, op: DeleteRangeOp): Slices<Applied> {
-  const work = { pace: new Pace(), kept: new KeptReads(), steps: new Steps(state) };
+/** How a member limits the memory for a command's changes and for its answer: see `Steps` and `KeptReads`. */
+export type WorkLimits = { readonly onStep?: OnStep; readonly keptBytesMax?: number | undefined };
+
+export function* onDeleteRange(state: StoreState, op: DeleteRangeOp, { keptBytesMax }: WorkLimits): Slices<Applied> {
+  const work = { pace: new Pace(), kept: new KeptReads(keptBytesMax), steps: new Steps(state) };
   return concluded(state, yield* writeDeleteRange(draftOf(state), op, work), work.kept);
 }
 
@@ -35,7 +38,7 @@ export function* onDeleteRange(state: StoreState, op: DeleteRangeOp): Slices<App
  * Evaluates all conditions, also of nested transactions, on the state before the first change, and checks all operations before
  * carrying out the first one.
  */
-export function* onTxn(state: StoreState, op: TxnOp, onStep?: OnStep): Slices<Applied> {
+export function* onTxn(state: StoreState, op: TxnOp, { onStep, keptBytesMax }: WorkLimits): Slices<Applied> {
   if (writesTwice(op.success) || writesTwice(op.failure)) return failed(state, "duplicateKey");
   if (isFull(state) && mayPut(op)) return failed(state, "noSpace");
   // All parts share it, since there can be thousands that are each too short for a pause.
@@ -44,7 +47,7 @@ export function* onTxn(state: StoreState, op: TxnOp, onStep?: OnStep): Slices<Ap
   const error = faultOf(state, path, putFault) ?? faultOf(state, path, rangeFault);
   if (error !== null) return failed(state, error);
   // Without changes it is not in the order, and the caller limits its memory.
-  const kept = mayWrite(op) ? new KeptReads() : new KeptReads(Infinity);
+  const kept = new KeptReads(mayWrite(op) ? keptBytesMax : Infinity);
   const work = { pace, kept, steps: new Steps(state, onStep) };
   return concluded(state, yield* writeAll(draftOf(state), path, work), kept);
 }

@@ -5,11 +5,12 @@ import type { NodeId } from "@quorate/core";
 import { FakeClock } from "../../shell/fake-clock.ts";
 import type { Addressed } from "../command-origin.ts";
 import { Proposals } from "../proposals.ts";
+import type { ProposalsOptions } from "../proposals-types.ts";
 import type { ForwardVerdict } from "../taken-lots.ts";
 
 export const leader: NodeId = nodeId("leader");
 
-type Limits = { readonly pendingMax: number; readonly lotBytes: number };
+type Limits = { readonly pendingMax: number; readonly lotBytes: number } & Partial<ProposalsOptions<string>>;
 
 export class Rig {
   readonly clock: FakeClock = new FakeClock();
@@ -26,7 +27,7 @@ export class Rig {
   readonly reads: { resolve: () => void; reject: (error: Error) => void }[] = [];
   readonly proposals: Proposals<string, string>;
 
-  constructor({ pendingMax, lotBytes }: Limits = { pendingMax: 3, lotBytes: 1_000 }) {
+  constructor({ pendingMax, lotBytes, ...others }: Limits = { pendingMax: 3, lotBytes: 1_000 }) {
     this.proposals = new Proposals({
       origin: "self/1",
       clock: this.clock,
@@ -52,6 +53,7 @@ export class Rig {
       },
       isUpkeep: (command) => command.startsWith("upkeep"),
       linearize: () => new Promise((resolve, reject) => this.reads.push({ resolve, reject })),
+      ...others,
     });
   }
 

@@ -2,6 +2,8 @@
 
 import { nodeId, sizeOf } from "@quorate/core";
 import type { NodeId, Signature } from "@quorate/core";
+import { memoryShares } from "../../memory.ts";
+import type { MemoryShares } from "../../memory.ts";
 import type { Runnable } from "../../protocols/index.ts";
 import { chunksIn } from "../../protocols/runnable.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
@@ -13,7 +15,12 @@ import { IDLE, nothing, setup as alone, turn } from "./replication-rig.ts";
 
 export const voters: readonly NodeId[] = ["a1", "a2", "a3"].map((end) => nodeId(end.padStart(16, "0")));
 
-type Limits = { readonly logBytes: number; readonly requestTimeoutMs: number };
+type Limits = {
+  readonly logBytes: number;
+  readonly requestTimeoutMs: number;
+  /** These replace the shares of this process. */
+  readonly shares?: Partial<MemoryShares>;
+};
 
 /** The code around a store. It has to begin the store, and returns its listener. */
 type Host<S extends Signature> = (store: ReplicatedStore<S>, self: NodeId, clock: FakeClock) => ReplicationListener;
@@ -38,8 +45,9 @@ export class Trio<S extends Signature> {
   #makeRoom: (() => void) | null = null;
   #hasRoom = false;
 
-  constructor(runnable: Runnable<S>, { logBytes, requestTimeoutMs }: Limits, host?: Host<S>) {
+  constructor(runnable: Runnable<S>, { logBytes, requestTimeoutMs, shares }: Limits, host?: Host<S>) {
     const listeners: ReplicationListener[] = [];
+    const common = { ...memoryShares(), ...shares };
     this.members = voters.map((self, at) => {
       const setup = { ...alone, self, voters, bytesPerMessageMax: 100_000 };
       const count = (more: number): void => void (this.#backlogs[at] = (this.#backlogs[at] ?? 0) + more);
@@ -70,6 +78,7 @@ export class Trio<S extends Signature> {
         forward: (to, commands) =>
           this.#reached(self, to)?.takeForwarded(commands) ?? Promise.resolve({ type: "unsent" }),
         compaction: { commands: Infinity, bytes: logBytes, kept: 0.05, changedBytes: Infinity },
+        commonShares: () => common,
         requestTimeoutMs,
         clock: this.clock,
         random: () => at / voters.length,

@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { AnswerRoom, NoRoomError } from "./answer-room.ts";
+
+test("an answer gives way to writes, also while it is read, but a small one always has room", () => {
+  let writeBytes = 0;
+  const room = new AnswerRoom(800, () => writeBytes);
+  const answer = room.begin(800);
+  answer.take(400);
+  writeBytes = 400;
+  expect(() => answer.take(1)).toThrow(NoRoomError);
+  answer.release();
+  writeBytes = 10_000;
+  expect(() => room.begin(101)).toThrow(NoRoomError);
+  room.begin(100).take(100);
+  expect(room.takenBytes).toBe(100);
+});

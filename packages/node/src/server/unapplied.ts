@@ -1,0 +1,53 @@
+/** The size of the commands that this member has given to the protocol, and has not applied yet. */
+
+import { Queue } from "../queue.ts";
+
+/** Values with ascending numbers, of which those up to `done` no longer wait. */
+export type Progress = { readonly done: number; readonly last: number };
+
+export class Unapplied {
+  readonly #unlogged = new Stage();
+  readonly #logged = new Stage();
+  #bytes = 0;
+  /** The part that was added since the last `update`. */
+  #newBytes = 0;
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  add(bytes: number): void {
+    this.#bytes += bytes;
+    this.#newBytes += bytes;
+  }
+
+  /**
+   * Call it after each turn. Returns whether the size has fallen.
+   *
+   * @param unlogged for a protocol in which commands wait before they are in the log
+   */
+  update(logged: Progress, unlogged?: Progress): boolean {
+    const loggedBytes = unlogged === undefined ? this.#newBytes : this.#unlogged.pass(this.#newBytes, unlogged);
+    const appliedBytes = this.#logged.pass(loggedBytes, logged);
+    this.#newBytes = 0;
+    this.#bytes -= appliedBytes;
+    return appliedBytes > 0;
+  }
+}
+
+/** Follows lots by numbers, and not by their commands. So none stays for ever, whether it is applied, refused or lost. */
+class Stage {
+  readonly #lots = new Queue<{ readonly last: number; readonly bytes: number }>();
+
+  /** Adds a lot that ends with the last value. Returns the size of the lots that no longer wait. */
+  pass(bytes: number, { done, last }: Progress): number {
+    if (bytes > 0) this.#lots.add({ last, bytes });
+    let passed = 0;
+    // Another leader may have removed the end of the log.
+    for (let lot = this.#lots.first; lot !== undefined && done >= Math.min(lot.last, last); lot = this.#lots.first) {
+      this.#lots.take();
+      passed += lot.bytes;
+    }
+    return passed;
+  }
+}

@@ -1,0 +1,103 @@
+/** The commands of all members, the log and the results of writes have limits together, with each protocol. */
+
+import { describe, expect, onTestFinished, test } from "vitest";
+import type { MemoryShares } from "../memory.ts";
+import { protocols } from "../protocols/index.ts";
+import { raftRunnable } from "../protocols/raft.ts";
+import { KEPT_BYTES_MIN } from "../store/index.ts";
+import { get, ifVersion, put, txn } from "../store/testing/requests.ts";
+import type { ClientCommand } from "../store/types.ts";
+import type { Replication } from "./replication-types.ts";
+import { QUIET_LISTENER } from "./testing/quiet-listener.ts";
+import { Trio } from "./testing/trio-rig.ts";
+
+const VALUE = "v".repeat(100_000);
+const long = put("key", VALUE);
+
+for (const protocol of protocols.values()) {
+  protocol((runnable) => {
+    async function started(shares: Partial<MemoryShares>, logBytes = Infinity) {
+      const trio = new Trio(runnable, { logBytes, requestTimeoutMs: 3_000, shares });
+      onTestFinished(() => trio.stop());
+      const [leader, follower] = await trio.led();
+      const ends: string[] = [];
+      const write = (at: Replication, command: ClientCommand = long, resultBytes = 0) =>
+        at.propose(command, null, resultBytes).then(
+          (result) => ends.push(result.ok ? "ok" : result.error),
+          (error) => ends.push(error.fault),
+        );
+      const count = (end: string) => ends.filter((of) => of === end).length;
+      return { trio, leader, follower, ends, write, count };
+    }
+
+    describe(`with ${runnable.name}`, () => {
+      test("under too much load the log stays short, and the commands that go into it end in time", async () => {
+        const { trio, leader, write, count } = await started({ unappliedBytes: 5 * VALUE.length });
+        trio.slow = leader;
+        let most = 0;
+        // Three times as many come as are applied.
+        for (let round = 0; round < 100; round++) {
+          for (let times = 0; times < 3; times++) void write(leader);
+          trio.applyOne();
+          await trio.pass(100);
+          most = Math.max(most, trio.unappliedAt(leader));
+        }
+        // One more lot goes in while the limit is not reached.
+        expect(most).toBeLessThanOrEqual(5 + 21);
+        expect(count("ok")).toBeGreaterThan(75);
+        expect(count("tooManyRequests")).toBeGreaterThan(100);
+      });
+
+      test("a large result takes the room of long commands until it is there, but not of short ones", async () => {
+        const { trio, follower, ends, write } = await started({ pendingBytes: 4 * VALUE.length });
+        void write(follower, put("a", "1"), 3 * VALUE.length);
+        expect(follower.writeBytes).toBeGreaterThan(3 * VALUE.length);
+        void write(follower);
+        void write(follower, put("b", "1"), VALUE.length);
+        for (let times = 0; times < 20; times++) void write(follower, put("c", "v".repeat(3_000)));
+        await trio.pass(500);
+        expect(ends).toEqual(["tooManyRequests", ...Array(22).fill("ok")]);
+        expect(follower.writeBytes).toBe(0);
+      });
+
+      test("so does a log that is longer than usual", async () => {
+        const { trio, leader, follower, write, count } = await started({ pendingBytes: 450_000 }, 10 * VALUE.length);
+        trio.slow = follower;
+        for (let times = 0; times < 14; times++) await Promise.all([write(leader), trio.pass(100)]);
+        for (let times = 0; times < 4; times++) void write(follower);
+        await trio.pass(100);
+        expect(count("tooManyRequests")).toBeGreaterThan(1);
+      });
+
+      test.skipIf(runnable.acceptsAnywhere)("a transaction is judged again after the writes before it", async () => {
+        const { trio, leader, follower, ends, write } = await started({});
+        const compare = Array.from({ length: 10_000 }, () => ifVersion("k", 1, "l"));
+        for (const at of [leader, follower]) {
+          for (let key = 0; key < 10; key++) void write(at, put(`k/${ends.length}/${key}`, VALUE));
+          void write(at, txn([put("a", "1")], [], compare));
+          await trio.pass(500);
+          void write(at, { type: "deleteRange", key: "k", rangeEnd: "l", prevKv: false });
+          await trio.pass(500);
+          expect(ends.slice(-12)).toEqual([...Array(10).fill("ok"), "tooManyRequests", "ok"]);
+        }
+      });
+    });
+  });
+}
+
+test("only the member whose client waits keeps a long answer", async () => {
+  const heard: boolean[][] = [];
+  const trio = new Trio(raftRunnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 }, (store) => {
+    const own: boolean[] = [];
+    heard.push(own);
+    store.begin();
+    return { ...QUIET_LISTENER, onApplied: (_, { type }, isOk) => void (type === "txn" && own.push(isOk)) };
+  });
+  onTestFinished(() => trio.stop());
+  const [leader, follower] = await trio.led();
+  await Promise.all([leader.propose(long), trio.pass(200)]);
+  const reads = Array.from({ length: Math.ceil(KEPT_BYTES_MIN / VALUE.length) + 1 }, () => get("key"));
+  await Promise.all([follower.propose(txn([put("a", "1"), ...reads])), trio.pass(2_000)]);
+  expect(heard).toEqual(trio.members.map((member) => [member === follower]));
+  expect(new Set(trio.members.map(({ store }) => store.revision))).toEqual(new Set([3]));
+});

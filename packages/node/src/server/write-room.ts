@@ -1,0 +1,38 @@
+/** The commands in progress, their results and a log beyond its usual size share one limit. All three are large under the same load. */
+
+import { leftOf } from "../memory.ts";
+
+/** Shorter commands count with their calls. They are not refused because long ones have left much in memory. */
+const SHORT_BYTES = 4 * 1024;
+
+export type WriteRoomOptions = {
+  readonly shareBytes: () => number;
+  /** The size of this member's commands in progress, and the expected size of their results. */
+  readonly own: () => { readonly pendingBytes: number; readonly resultBytes: number };
+  /** The size of the commands in the log, applied or not. */
+  readonly logBytes: () => number;
+  readonly usualLogBytes: number;
+};
+
+export class WriteRoom {
+  readonly #options: WriteRoomOptions;
+
+  constructor(options: WriteRoomOptions) {
+    this.#options = options;
+  }
+
+  get takenBytes(): number {
+    return this.#options.own().pendingBytes + this.#besidesCommands;
+  }
+
+  /** The size that all commands in progress may have together with a new one of `bytes`. */
+  pendingBytesMax(bytes: number): number {
+    const share = this.#options.shareBytes();
+    return bytes < SHORT_BYTES ? share : leftOf(share, this.#besidesCommands);
+  }
+
+  get #besidesCommands(): number {
+    const { own, logBytes, usualLogBytes } = this.#options;
+    return own().resultBytes + Math.max(0, logBytes() - usualLogBytes);
+  }
+}
