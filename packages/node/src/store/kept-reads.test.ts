@@ -68,6 +68,16 @@ test("values that are only needed for the order are not all in memory at once", 
   expect(run(state, command).results).toMatchObject([{ value: { responses: [{ kvs, count: 200 }, {}] } }]);
 });
 
+test.each([
+  ["is short", { keysOnly: true }],
+  ["is dropped", { limit: 199 }],
+])("a member that keeps little reads a sorted range only once, if its answer %s", (_, more) => {
+  const store = after(...Array.from({ length: 200 }, (_, at) => put(`k${at}`, `${(at * 77) % 200}`.padEnd(20_000))));
+  const command = txn([get("k", "l", { sortTarget: "value", sortOrder: "ascend", ...more }), write]);
+  const slicesWith = (keptBytesMax: number): number => [...workOut(store, command, { keptBytesMax })].length;
+  expect(slicesWith(200_000)).toBeLessThanOrEqual(slicesWith(KEPT_BYTES_MAX));
+});
+
 test("a read after the command's own changes has the same result with any limit, unless that result is beyond it", () => {
   const names = "abcdefghijkl".split("");
   const valueOf = (at: number): string => `${at % 5}`.repeat(at % 3 === 0 ? 1 : 300_000);
@@ -91,7 +101,7 @@ test("a read after the command's own changes has the same result with any limit,
     fc.pre(op.sortTarget !== "key" || op.sortOrder === "descend");
     const expected = whole(rangeIn(draft.state, op, new Pace()));
     const fits = expected.kvs.reduce((sum, kv) => sum + byKey.bytesOf(kv), 0) <= bytesMax;
-    expect(whole(new KeptReads(bytesMax).range(draft, op, new Pace()))).toEqual(fits ? expected : null);
+    expect(whole(new KeptReads(bytesMax, bytesMax / 4).range(draft, op, new Pace()))).toEqual(fits ? expected : null);
   });
   fc.assert(property, { numRuns: 1_000 });
 });

@@ -29,8 +29,9 @@ export class KeptReads {
   readonly #sortedBytesMax: number;
   #bytesLeft: number;
 
-  constructor(bytesMax: number = KEPT_BYTES_MAX) {
-    this.#sortedBytesMax = bytesMax / 4;
+  /** @param sortedBytesMax the memory for sorting. With less, a range is read more often, so it does not fall with `bytesMax`. */
+  constructor(bytesMax: number = KEPT_BYTES_MAX, sortedBytesMax: number = KEPT_BYTES_MAX / 4) {
+    this.#sortedBytesMax = sortedBytesMax;
     this.#bytesLeft = bytesMax;
   }
 
@@ -57,10 +58,8 @@ export class KeptReads {
       const slice = read.next();
       if (slice.done === true) return this.takes(kvsOf(slice.value)) ? slice.value : null;
       kept += slice.value ?? 0;
-      if (kept > this.#bytesLeft) {
-        if (!keepsAll) return null;
-        this.#bytesLeft -= kept;
-      }
+      if (keepsAll && kept > this.#bytesLeft) this.#bytesLeft -= kept;
+      if (!keepsAll && kept > Math.max(this.#bytesLeft, this.#sortedBytesMax)) return null;
       yield slice.value;
     }
     return null;
