@@ -1,5 +1,8 @@
 import { expect, test } from "vitest";
 import { AnswerRoom, NoRoomError } from "./answer-room.ts";
+import { ApiMember } from "./member.ts";
+import { TestBackend } from "./testing/backend.ts";
+import { TEST_LIMITS } from "./testing/serve.ts";
 
 test("an answer gives way to writes, also while it is read, but a small one always has room", () => {
   let writeBytes = 0;
@@ -13,4 +16,11 @@ test("an answer gives way to writes, also while it is read, but a small one alwa
   expect(() => room.begin(101)).toThrow(NoRoomError);
   room.begin(100).take(100);
   expect(room.takenBytes).toBe(100);
+});
+
+test("a member's answers give way to the writes of its backend", () => {
+  const backend = Object.assign(new TestBackend(), { writeBytes: 400 });
+  const { answerRoom } = new ApiMember(backend, { ...TEST_LIMITS, answerBytes: 800 }, () => undefined);
+  answerRoom.begin(400);
+  expect(() => answerRoom.begin(401)).toThrow(NoRoomError);
 });

@@ -103,3 +103,78 @@ test("a command that has only waited for a leader is tried, however late", () =>
   rig.clock.advance(990);
   expect(logged()).toEqual(["a"]);
 });
+
+test.each(["propose", "forward"] as const)("a wide command by %s waits for a former leader's commands", (by) => {
+  const { rig, logged, ...ways } = started();
+  rig.proposals.onNewLeader();
+  rig.proposals.onTurn({ done: 0, last: 1 });
+  for (const command of ["a", "wide"]) ways[by](command);
+  expect([logged(), logged()]).toEqual([["a"], []]);
+  rig.proposals.onTurn({ done: 1, last: 1 });
+  expect(logged()).toEqual(["wide"]);
+});
+
+test("a command that is held only for a former leader's commands goes on when these are applied", () => {
+  const { rig, propose } = started();
+  rig.proposals.onNewLeader();
+  rig.proposals.onTurn({ done: 0, last: 5 });
+  propose("wide");
+  expect(rig.proposals.gather(true)).toEqual([]);
+  const { wakes } = rig;
+  rig.proposals.onTurn({ done: 5, last: 6 });
+  expect([rig.wakes, rig.proposals.gather(true).length]).toEqual([wakes + 1, 1]);
+});
+
+test("what is before a wide command in its own lot counts too", () => {
+  const { propose, forward, logged, applyAll } = started();
+  propose("a");
+  logged();
+  forward(long("b"), "wide");
+  expect(logged()).toEqual([]);
+  applyAll();
+  expect(logged()).toEqual(["b", "wide"]);
+});
+
+test.each([
+  ["is tried if it has waited little, however long the last one took", 200, false, ["b"]],
+  ["is refused if it has waited longer", 300, false, []],
+  ["is not judged by the time that a former leader took", 300, true, ["b"]],
+])("a held command %s", (_, waitedMs, isNewLeader, expected) => {
+  const { rig, propose, logged, applyAll } = started({ unappliedBytesMax: () => 100 });
+  propose(long("a"));
+  logged();
+  rig.clock.advance(950 - waitedMs);
+  propose("b");
+  logged();
+  rig.clock.advance(waitedMs);
+  rig.proposals.onApplied({ origin: "self/1", number: 1, command: long("a") }, "");
+  if (isNewLeader) rig.proposals.onNewLeader();
+  applyAll();
+  expect(logged()).toEqual(expected);
+});
+
+test.each(["with", "after"])(
+  "a follower refuses a late command that came %s those it could still send",
+  async (when) => {
+    const { rig, ends, propose } = started({ unansweredBytesMax: 100, lotBytes: 100, pendingBytesMax: () => 1_000 });
+    propose(long("a"));
+    if (when === "after") rig.proposals.gather(false);
+    propose("late");
+    rig.proposals.gather(false);
+    rig.clock.advance(900);
+    rig.forwarded[0]?.verdict.resolve({ type: "applied" });
+    await settled();
+    rig.proposals.gather(false);
+    await settled();
+    expect([rig.forwarded.length, ends]).toEqual([1, ["late: tooManyRequests"]]);
+  },
+);
+
+test("no client waits for a command that has timed out", () => {
+  const { rig, propose } = started();
+  propose("a");
+  const command = { origin: "self/1", number: 1, command: "a" };
+  expect(rig.proposals.awaits(command)).toBe(true);
+  rig.clock.advance(1_000);
+  expect(rig.proposals.awaits(command)).toBe(false);
+});

@@ -167,6 +167,7 @@ export class Proposals<C extends Plain, R> {
   onNewLeader(): void {
     this.#leaders += 1;
     this.#takenMs = 0;
+    this.#unapplied.onNewLeader();
     this.#giveUpLost(this.#pending.all());
   }
 
@@ -194,7 +195,7 @@ export class Proposals<C extends Plain, R> {
     const ownMax = this.#queue[0] === undefined ? Infinity : this.#sizeOf(this.#queue[0]).aheadMax;
     const forwardedMax = this.#forwarded.aheadMax;
     // If only that command waited, the others would keep the log from becoming short.
-    if (this.#unapplied.bytes > Math.min(ownMax, forwardedMax)) return this.#hold();
+    if (this.#unapplied.bytesAtWorst > Math.min(ownMax, forwardedMax)) return this.#hold();
     const commands =
       forwardedMax < ownMax
         ? [...this.#logForwarded(), ...this.#logOwn()]
@@ -209,14 +210,14 @@ export class Proposals<C extends Plain, R> {
   }
 
   #logOwn(): readonly Addressed<C>[] {
-    const lot = this.#takeOwnLot(this.#handedNow(), this.#unapplied.bytes);
+    const lot = this.#takeOwnLot(this.#handedNow(), this.#unapplied.bytesAtWorst);
     this.#unapplied.add(lot.reduce((sum, { bytes }) => sum + bytes, 0));
     return lot.map(({ addressed }) => addressed).filter((addressed) => this.#passOwn(addressed));
   }
 
   #logForwarded(): readonly Addressed<C>[] {
     if (this.#forwarded.isEmpty) return [];
-    const { lots, bytes } = this.#forwarded.take(this.#unapplied.bytes);
+    const { lots, bytes } = this.#forwarded.take(this.#unapplied.bytesAtWorst);
     this.#unapplied.add(bytes);
     for (const lot of lots) this.#taken.add(lot);
     return lots.flatMap(({ commands }) => commands);

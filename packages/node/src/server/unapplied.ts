@@ -11,9 +11,20 @@ export class Unapplied {
   #bytes = 0;
   /** The part that was added since the last `update`. */
   #newBytes = 0;
+  /** The end of the log that the present leader has found. Null once that is applied, and Infinity until the next `update`. */
+  #formerLast: number | null = null;
 
   get bytes(): number {
     return this.#bytes;
+  }
+
+  /** The most that the store may lack. The size of a former leader's commands is unknown here. */
+  get bytesAtWorst(): number {
+    return this.#formerLast === null ? this.#bytes : Number.MAX_VALUE;
+  }
+
+  onNewLeader(): void {
+    this.#formerLast = Infinity;
   }
 
   add(bytes: number): void {
@@ -22,7 +33,7 @@ export class Unapplied {
   }
 
   /**
-   * Call it after each turn. Returns whether the size has fallen.
+   * Call it after each turn. Returns whether one of the sizes has fallen.
    *
    * @param unlogged for a protocol in which commands wait before they are in the log
    */
@@ -31,7 +42,10 @@ export class Unapplied {
     const appliedBytes = this.#logged.pass(loggedBytes, logged);
     this.#newBytes = 0;
     this.#bytes -= appliedBytes;
-    return appliedBytes > 0;
+    if (this.#formerLast === null) return appliedBytes > 0;
+    const last = Math.min(this.#formerLast, logged.last);
+    this.#formerLast = logged.done >= last ? null : last;
+    return appliedBytes > 0 || this.#formerLast === null;
   }
 }
 

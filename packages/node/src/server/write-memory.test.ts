@@ -5,9 +5,10 @@ import type { MemoryShares } from "../memory.ts";
 import { protocols } from "../protocols/index.ts";
 import { raftRunnable } from "../protocols/raft.ts";
 import { KEPT_BYTES_MIN } from "../store/index.ts";
-import { get, ifVersion, put, txn } from "../store/testing/requests.ts";
+import { del, get, ifVersion, put, txn } from "../store/testing/requests.ts";
 import type { ClientCommand } from "../store/types.ts";
 import type { Replication } from "./replication-types.ts";
+import { wholeMembers } from "./testing/members-rig.ts";
 import { QUIET_LISTENER } from "./testing/quiet-listener.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
@@ -81,23 +82,55 @@ for (const protocol of protocols.values()) {
           expect(ends.slice(-12)).toEqual([...Array(10).fill("ok"), "tooManyRequests", "ok"]);
         }
       });
+
+      test.skipIf(runnable.transferLeadership === null)("also after those of a former leader", async () => {
+        const { trio, leader, follower, ends, write } = await started({});
+        trio.slow = follower;
+        for (let key = 0; key < 10; key++) void write(leader, put(`k/${key}`, VALUE));
+        await trio.pass(500);
+        leader.transferLeadership(trio.idOf(follower));
+        await trio.pass(500);
+        expect(follower.view.leader).toBe(trio.idOf(follower));
+        const compare = Array.from({ length: 10_000 }, () => ifVersion("k", 1, "l"));
+        void write(follower, txn([put("a", "1")], [], compare));
+        await trio.pass(200);
+        trio.slow = null;
+        trio.applyOne();
+        await trio.pass(500);
+        expect(ends).toEqual([...Array(10).fill("ok"), "tooManyRequests"]);
+      });
     });
   });
 }
 
-test("only the member whose client waits keeps a long answer", async () => {
+const names = Array.from({ length: Math.ceil(KEPT_BYTES_MIN / VALUE.length) + 1 }, (_, at) => `k${at}`);
+
+test.each([
+  ["a transaction", txn([put("a", "1"), get("k", "l")])],
+  ["a deletion", del("k", "l", true)],
+])("only the member whose client waits keeps the long answer to %s", async (_, command) => {
   const heard: boolean[][] = [];
   const trio = new Trio(raftRunnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 }, (store) => {
     const own: boolean[] = [];
     heard.push(own);
     store.begin();
-    return { ...QUIET_LISTENER, onApplied: (_, { type }, isOk) => void (type === "txn" && own.push(isOk)) };
+    return { ...QUIET_LISTENER, onApplied: (_, { type }, isOk) => void (type !== "put" && own.push(isOk)) };
   });
   onTestFinished(() => trio.stop());
   const [leader, follower] = await trio.led();
-  await Promise.all([leader.propose(long), trio.pass(200)]);
-  const reads = Array.from({ length: Math.ceil(KEPT_BYTES_MIN / VALUE.length) + 1 }, () => get("key"));
-  await Promise.all([follower.propose(txn([put("a", "1"), ...reads])), trio.pass(2_000)]);
+  for (const name of names) await Promise.all([leader.propose(put(name, VALUE)), trio.pass(100)]);
+  await Promise.all([follower.propose(command), trio.pass(5_000)]);
   expect(heard).toEqual(trio.members.map((member) => [member === follower]));
-  expect(new Set(trio.members.map(({ store }) => store.revision))).toEqual(new Set([3]));
+  expect(new Set(trio.members.map(({ store }) => store.revision))).toEqual(new Set([names.length + 2]));
+});
+
+test("a member counts what a command will read, until it has the result", async () => {
+  const { trio, memberOf } = wholeMembers(raftRunnable);
+  onTestFinished(() => trio.stop());
+  const member = memberOf((await trio.led())[0]);
+  await Promise.all([member.propose(long), trio.pass(200)]);
+  const result = member.propose(del("key", "", true));
+  expect(member.writeBytes).toBeGreaterThan(VALUE.length);
+  await Promise.all([result, trio.pass(200)]);
+  expect(member.writeBytes).toBe(0);
 });
