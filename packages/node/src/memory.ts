@@ -139,7 +139,7 @@ export type MemoryShares = {
   readonly pendingBytes: number;
   /** The size of the unapplied commands in a leader's log from which on it lets further ones wait. */
   readonly unappliedBytes: number;
-  /** The maximal memory of all open calls of clients, without their long requests and answers. */
+  /** The maximal memory of all open calls and watchers, without their long requests and answers. */
   readonly callBytes: number;
   /** The size of the data that wait for clients from which on little more is queued. They are outside the heap. */
   readonly unreadBytes: number;

@@ -21,17 +21,17 @@ const SHARE_BYTES_MIN = 256 * 1024;
 
 export class AnswerRoom {
   readonly #shareBytes: number;
-  readonly #writeBytes: () => number;
+  readonly #othersBytes: () => number;
   #taken = 0;
 
-  /** @param writeBytes the memory that writes take now. Reads give way, since they can do with less. */
-  constructor(shareBytes: number, writeBytes: () => number = () => 0) {
+  /** @param othersBytes the memory that writes and a crowd of clients take now. Reads give way, since they can do with less. */
+  constructor(shareBytes: number, othersBytes: () => number = () => 0) {
     this.#shareBytes = shareBytes;
-    this.#writeBytes = writeBytes;
+    this.#othersBytes = othersBytes;
   }
 
   get #bytesMax(): number {
-    return leftOf(this.#shareBytes, this.#writeBytes());
+    return leftOf(this.#shareBytes, this.#othersBytes());
   }
 
   /** The size of all answers that count here. */

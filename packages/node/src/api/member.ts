@@ -3,10 +3,11 @@
 import type { Backend } from "../server/backend.ts";
 import { membersOf, revisionOf } from "../store/index.ts";
 import type { ClientCommand, OpResult, StoreResult } from "../store/types.ts";
-import { memoryShares } from "../memory.ts";
+import { leftOf, memoryShares } from "../memory.ts";
 import type { MemoryShares } from "../memory.ts";
 import { PendingBytes } from "../server/pending-bytes.ts";
 import { AnswerRoom } from "./answer-room.ts";
+import { Crowd } from "./crowd.ts";
 import { REQUEST_ERRORS, STORE_ERRORS, fail } from "./errors.ts";
 import { hexIdToInt64 } from "./int64.ts";
 import type { Int64 } from "./int64.ts";
@@ -39,7 +40,7 @@ export type ApiLimits = {
   readonly longRequestBytes?: number;
   /** The maximal memory of all long requests that have arrived in part, by default a share of the heap. */
   readonly arrivingBytes?: number;
-  /** The maximal memory of all open calls, by default a share of the heap. */
+  /** The maximal memory of all open calls and watchers, by default a share of the heap. */
   readonly callBytes?: number;
   /** The size of the waiting data of all calls from which on each queues little, by default a share of the heap. */
   readonly unreadBytes?: number;
@@ -68,12 +69,14 @@ export type Done = Extract<StoreResult, { readonly ok: true }>;
 export class ApiMember {
   readonly backend: Backend;
   readonly limits: ApiLimits;
+  readonly crowd: Crowd;
   readonly answerRoom: AnswerRoom;
   readonly watcherRoom: WatcherRoom;
   readonly unreadRoom: UnreadRoom;
   readonly sharedBytes: SharedBytes = new SharedBytes();
   /** A request is in the heap for as long as it waits, as for a leader or a lock. */
   readonly longRequests: PendingBytes;
+  readonly #answerBytes: number;
   readonly #clusterId: Int64;
   readonly #memberId: Int64;
   readonly #stopListeners = new Set<() => void>();
@@ -86,8 +89,11 @@ export class ApiMember {
     this.backend = backend;
     this.onFault = onFault;
     this.limits = limits;
-    this.answerRoom = new AnswerRoom(limits.answerBytes ?? memoryShares().answerBytes, () => backend.writeBytes ?? 0);
-    this.watcherRoom = new WatcherRoom(limits.watcherBytes ?? memoryShares().watcherBytes);
+    this.crowd = new Crowd(limits.callBytes ?? memoryShares().callBytes);
+    this.#answerBytes = limits.answerBytes ?? memoryShares().answerBytes;
+    const othersBytes = (): number => (backend.writeBytes ?? 0) + this.crowd.excessBytes;
+    this.answerRoom = new AnswerRoom(this.#answerBytes, othersBytes);
+    this.watcherRoom = new WatcherRoom(limits.watcherBytes ?? memoryShares().watcherBytes, this.crowd);
     this.unreadRoom = new UnreadRoom(limits.unreadBytes ?? memoryShares().unreadBytes);
     this.longRequests = new PendingBytes(limits.longRequestBytes ?? memoryShares().pendingBytes);
     this.#clusterId = hexIdToInt64(backend.clusterId);
@@ -120,10 +126,17 @@ export class ApiMember {
     return membersOf(this.backend.store()).some(({ id, isLearner }) => id === memberId && isLearner);
   }
 
+  /** Counts a long request until `work` has ended. @throws MemberError (by rejection) `tooManyRequests`, or the error of `work` */
+  duringLongRequest<T>(bytes: number, work: () => Promise<T>): Promise<T> {
+    return this.longRequests.during(bytes, work, leftOf(this.longRequests.bytesMax, this.crowd.excessBytes));
+  }
+
   /** Proposes a command. `requestBytes` is the size of the client's request. Fails with the store's error. */
   propose(command: ClientCommand, requestBytes: number): Promise<Done> {
     if (requestBytes > this.limits.maxRequestBytes) return Promise.reject(new StatusError(REQUEST_ERRORS.tooLarge));
-    return this.backend.propose(command).then(done);
+    const { excessBytes } = this.crowd;
+    const resultBytesMax = excessBytes === 0 ? Infinity : leftOf(this.#answerBytes, excessBytes);
+    return this.backend.propose(command, null, resultBytesMax).then(done);
   }
 }
 

@@ -52,7 +52,7 @@ export function unary<Request extends object, Response extends object>(
       const memory = memoryOf?.(bytes) ?? bytes.length;
       const response = await (memory < LONG_REQUEST_BYTES
         ? handle(decode(bytes), bytes.length, context)
-        : member.longRequests.during(memory, () => handle(decode(bytes), bytes.length, context)));
+        : member.duringLongRequest(memory, () => handle(decode(bytes), bytes.length, context)));
       return limited(member, path, response instanceof Encoded ? response.answer : encode(response));
     } catch (error) {
       throw reported(member, path, error);

@@ -1,5 +1,6 @@
 /** The interface between the client API in `api/`, which implements etcd's gRPC, and the member in `server/`. */
 
+import type { NodeId } from "@quorate/core";
 import type { Bytes, ClientCommand, LeaseId, Member, MemberId, StoreError, StoreResult } from "../store/types.ts";
 import type { StoreState } from "../store/state.ts";
 
@@ -92,8 +93,13 @@ export type LeaseLife = { readonly ttl: number; readonly grantedTtl: number };
 export interface Backend {
   readonly clusterId: string;
   readonly memberId: MemberId;
-  /** Proposes `command` to the cluster. Resolves with its result once this member has applied it. */
-  propose(command: ClientCommand): Promise<StoreResult>;
+  /**
+   * Proposes `command` to the cluster. Resolves with its result once this member has applied it.
+   *
+   * @param onlyTo the only leader that may get it, by default any
+   * @param resultBytesMax the memory for its result at the moment. If it is likely to need more, the error is `tooManyRequests`.
+   */
+  propose(command: ClientCommand, onlyTo?: NodeId | null, resultBytesMax?: number): Promise<StoreResult>;
   /** Resolves when this member has applied everything that any member had applied before the call. */
   linearize(): Promise<void>;
   /** This member's current store, an immutable value. */

@@ -165,7 +165,11 @@ export class Member implements Backend {
 
   // --- requests of the API
 
-  async propose(given: ClientCommand | FormerCommand, onlyTo: NodeId | null = null): Promise<StoreResult> {
+  async propose(
+    given: ClientCommand | FormerCommand,
+    onlyTo: NodeId | null = null,
+    resultBytesMax: number = Infinity,
+  ): Promise<StoreResult> {
     const command = commandOf(given);
     const answerBytes = this.#options.commonShares?.().answerBytes;
     if (mayBeUnbearable(command, answerBytes) || this.#space.wouldRaise(command)) {
@@ -174,6 +178,7 @@ export class Member implements Backend {
     let resultBytes: number;
     try {
       resultBytes = demandFitting(this.store(), command, answerBytes);
+      if (resultBytes > resultBytesMax) throw new MemberError("tooManyRequests");
     } catch (error) {
       // It may have been carried out while the store was smaller, or through a member with more memory.
       const answer = isSendable(command) ? (this.#replication.repeatedAnswerTo?.(command) ?? null) : null;

@@ -32,3 +32,16 @@ test("a retry gets the first answer, although the request would now read too muc
   await expect(propose({ ...request, sequence: 2 })).rejects.toMatchObject({ fault: "tooMuchData" });
   await expect(propose({ ...request, client: `${client}0` })).rejects.toMatchObject({ fault: "tooMuchData" });
 });
+
+test("a request whose result has no room at the moment is refused without any effect", async () => {
+  const { trio, memberOf } = wholeMembers(raftRunnable);
+  onTestFinished(() => trio.stop());
+  const [leader] = await trio.led();
+  const member = memberOf(leader);
+  await Promise.all([member.propose(put("long", "v".repeat(10_000))), trio.pass(200)]);
+  const command = { type: "txn", compare: [], success: [put("key", "v"), get("long")], failure: [] } as const;
+  const { revision } = leader.store;
+  await expect(member.propose(command, null, 9_000)).rejects.toMatchObject({ fault: "tooManyRequests" });
+  const [result] = await Promise.all([member.propose(command, null, 11_000), trio.pass(200)]);
+  expect(result).toMatchObject({ ok: true, revision: revision + 1 });
+});

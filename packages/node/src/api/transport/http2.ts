@@ -14,6 +14,7 @@ import { MEMBER_FAULTS } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
 import type { Gateway, Http1Server } from "../gateway/index.ts";
+import { Crowd } from "../crowd.ts";
 import { CallRoom } from "./call-room.ts";
 import { timeoutMsOf } from "./deadline.ts";
 import type { Exchange, Work } from "./exchange.ts";
@@ -91,7 +92,7 @@ class GrpcServer implements Transport {
 
   constructor(options: TransportOptions) {
     this.#options = options;
-    this.#callRoom = new CallRoom(options.callBytes ?? Infinity);
+    this.#callRoom = new CallRoom(options.crowd ?? new Crowd(Infinity));
     this.#unreadRoom = options.unreadRoom ?? new UnreadRoom(Infinity);
     this.#tlsServer = options.tls === null ? null : this.#tlsServerOf(options.tls);
   }

@@ -3,6 +3,7 @@
  * send them.
  */
 
+import type { Crowd } from "../crowd.ts";
 import type { PeerAddress } from "../../peers/index.ts";
 import type { TlsIdentity } from "../../security/tls.ts";
 import type { Answer as WebAnswer } from "../../telemetry/probes.ts";
@@ -113,7 +114,7 @@ export type TransportOptions = {
   /** For requests that have arrived in part. */
   readonly arrivalRoom: ArrivalRoom;
   /** How much memory the open calls of all connections may take. Default: no limit. */
-  readonly callBytes?: number;
+  readonly crowd?: Crowd;
   /** For data that wait for clients. Default: no limit. */
   readonly unreadRoom?: UnreadRoom;
   /** For one connection. */

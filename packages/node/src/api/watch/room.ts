@@ -1,25 +1,35 @@
 import type { KeyRange } from "../../store/types.ts";
+import { Crowd } from "../crowd.ts";
 
 /** About the memory of a watcher besides its keys, with its places in the indexes. */
 const WATCHER_BYTES = 512;
 
 /** The memory for the watchers of all streams. */
 export class WatcherRoom {
-  #left: number;
+  readonly #bytesMax: number;
+  readonly #crowd: Crowd;
+  #bytes = 0;
 
-  constructor(bytes: number) {
-    this.#left = bytes;
+  constructor(bytesMax: number, crowd: Crowd = new Crowd(Infinity)) {
+    this.#bytesMax = bytesMax;
+    this.#crowd = crowd;
   }
 
   /** Returns whether there was room for a watcher of this range. */
   take(range: KeyRange): boolean {
-    if (bytesOf(range) > this.#left) return false;
-    this.#left -= bytesOf(range);
+    const after = this.#bytes + bytesOf(range);
+    if (after > this.#bytesMax || !this.#crowd.hasRoomFor(after)) return false;
+    this.#add(bytesOf(range));
     return true;
   }
 
   giveBack(range: KeyRange): void {
-    this.#left += bytesOf(range);
+    this.#add(-bytesOf(range));
+  }
+
+  #add(bytes: number): void {
+    this.#bytes += bytes;
+    this.#crowd.add(bytes);
   }
 }
 
