@@ -1,6 +1,7 @@
 /** Calls and watchers have one limit, and a crowd of them takes memory from long requests and answers. */
 
 import { expect, onTestFinished, test, vi } from "vitest";
+import type { Backend } from "../server/backend.ts";
 import { ApiClient } from "./testing/client.ts";
 import { serve } from "./testing/serve.ts";
 
@@ -52,12 +53,18 @@ test.each([
   expect(ends.toSorted()).toEqual(expected);
 });
 
-test("a crowd leaves less room for the result of a write, and a few clients don't", async () => {
+test("with a crowd, a transaction or a deletion has less room for its result", async () => {
   const { served, client, watch } = await started();
-  const propose = vi.spyOn(served.backend, "propose");
+  const propose = vi.spyOn(served.backend as Backend, "propose");
+  const answers: unknown[] = [];
   for (const watchers of [5, 25]) {
     await watch(watchers);
-    await client.call("KV", "Put", { key });
+    await client.call("KV", "Txn", { success: [{ request_put: { key } }] });
+    await client.call("KV", "DeleteRange", { key });
+    answers.push(propose.mock.calls.slice(-2).map(([, , takeRoom]) => takeRoom?.(30_000)));
   }
-  expect(propose.mock.calls.map((call) => call.at(-1))).toEqual([Infinity, 200_000 / 8]);
+  expect(answers).toEqual([
+    [true, true],
+    [false, false],
+  ]);
 });

@@ -15,7 +15,9 @@ import type { ResponseHeader } from "./messages.ts";
 import { SharedBytes } from "./shared-bytes.ts";
 import { StatusError } from "./status.ts";
 import { UnreadRoom } from "./transport/unread-room.ts";
+import type { UnaryContext } from "./transport/transport.ts";
 import { WatcherRoom } from "./watch/room.ts";
+import { WriteAnswers } from "./write-answers.ts";
 
 /** Long answers keep an old state of the store. They end after this time if the client does not read. */
 export const UNREAD_MS = 60_000;
@@ -76,7 +78,7 @@ export class ApiMember {
   readonly sharedBytes: SharedBytes = new SharedBytes();
   /** A request is in the heap for as long as it waits, as for a leader or a lock. */
   readonly longRequests: PendingBytes;
-  readonly #answerBytes: number;
+  readonly #writeAnswers: WriteAnswers;
   readonly #clusterId: Int64;
   readonly #memberId: Int64;
   readonly #stopListeners = new Set<() => void>();
@@ -90,9 +92,10 @@ export class ApiMember {
     this.onFault = onFault;
     this.limits = limits;
     this.crowd = new Crowd(limits.callBytes ?? memoryShares().callBytes);
-    this.#answerBytes = limits.answerBytes ?? memoryShares().answerBytes;
+    const answerBytes = limits.answerBytes ?? memoryShares().answerBytes;
+    this.#writeAnswers = new WriteAnswers(answerBytes, this.crowd);
     const othersBytes = (): number => (backend.writeBytes ?? 0) + this.crowd.excessBytes;
-    this.answerRoom = new AnswerRoom(this.#answerBytes, othersBytes);
+    this.answerRoom = new AnswerRoom(answerBytes, othersBytes);
     this.watcherRoom = new WatcherRoom(limits.watcherBytes ?? memoryShares().watcherBytes, this.crowd);
     this.unreadRoom = new UnreadRoom(limits.unreadBytes ?? memoryShares().unreadBytes);
     this.longRequests = new PendingBytes(limits.longRequestBytes ?? memoryShares().pendingBytes);
@@ -131,12 +134,15 @@ export class ApiMember {
     return this.longRequests.during(bytes, work, leftOf(this.longRequests.bytesMax, this.crowd.excessBytes));
   }
 
-  /** Proposes a command. `requestBytes` is the size of the client's request. Fails with the store's error. */
-  propose(command: ClientCommand, requestBytes: number): Promise<Done> {
+  /**
+   * Proposes a command. `requestBytes` is the size of the client's request. Fails with the store's error.
+   *
+   * @param client needed if the answer may be long
+   */
+  propose(command: ClientCommand, requestBytes: number, client?: Pick<UnaryContext, "onClosed">): Promise<Done> {
     if (requestBytes > this.limits.maxRequestBytes) return Promise.reject(new StatusError(REQUEST_ERRORS.tooLarge));
-    const { excessBytes } = this.crowd;
-    const resultBytesMax = excessBytes === 0 ? Infinity : leftOf(this.#answerBytes, excessBytes);
-    return this.backend.propose(command, null, resultBytesMax).then(done);
+    const takeRoom = client && ((bytes: number): boolean => this.#writeAnswers.take(bytes, client));
+    return this.backend.propose(command, null, takeRoom).then(done);
   }
 }
 

@@ -3,7 +3,7 @@ import type { OpResult } from "../store/types.ts";
 import { rangeResponse } from "./convert.ts";
 import { loadDefinition } from "./definition.ts";
 import { Encoded } from "./methods.ts";
-import { inOwnTurns, responseTo } from "./result-parts.ts";
+import { inOwnTurns, responseTo, responseToWrite } from "./result-parts.ts";
 
 const header = { revision: 7 };
 
@@ -34,4 +34,17 @@ test("a large answer is one block of memory, so that the system gets it back", a
 test("a few large values are encoded in pieces too", async () => {
   expect(await answerOf(300_000, 3)).toMatchObject({ pieces: 0 });
   expect(await answerOf(300_000, 10)).toMatchObject({ pieces: 11, keys: { kvs: { length: 10 } } });
+});
+
+test("further results are held while a long one of a write is encoded, but not for a short one", async () => {
+  const events: string[] = [];
+  const holdResults = () => (events.push("held"), () => void events.push("released"));
+  const kv = { key: "k", value: "v", createRevision: 1, modRevision: 1, version: 1, lease: "0" };
+  for (const deleted of [1, 1_000]) {
+    const result = { type: "deleteRange", deleted, prevKvs: Array(deleted).fill(kv) } as const;
+    const response = responseToWrite({ holdResults }, result, header, () => "short");
+    events.push("begun");
+    await response;
+  }
+  expect(events).toEqual(["begun", "held", "begun", "released"]);
 });

@@ -1,6 +1,7 @@
 /** Results with many or large keys, encoded in as many turns as that takes. */
 
 import { setImmediate as turn } from "node:timers/promises";
+import type { Backend } from "../server/backend.ts";
 import type { KeyValue, OpResult } from "../store/types.ts";
 import { collected } from "./answer-block.ts";
 import type { AnswerRoom } from "./answer-room.ts";
@@ -35,8 +36,7 @@ const encodeDeleteRange = encoder<DeleteRangeResponse>("etcdserverpb.DeleteRange
 const encodeTxn = encoder<TxnResponse>("etcdserverpb.TxnResponse");
 
 /**
- * For the results of writes, which get time of their own in each turn: commands are applied whether or not reads wait, so behind those
- * their results would fill the heap.
+ * For the results of writes, which get time of their own in each turn: later writes wait for them, and must not wait for reads.
  */
 export async function inOwnTurns<T>(slices: Slices<T>): Promise<T> {
   let end = performance.now() + TURN_MS;
@@ -47,6 +47,17 @@ export async function inOwnTurns<T>(slices: Slices<T>): Promise<T> {
     await turn();
     end = performance.now() + TURN_MS;
   }
+}
+
+/** As `responseTo`. Results of further writes wait, since the member may read them faster than it encodes them. */
+export function responseToWrite<Response>(
+  backend: Pick<Backend, "holdResults">,
+  result: OpResult,
+  header: ResponseHeader,
+  messageOf: () => Response,
+): Promise<Response | Encoded> | Response {
+  if (workOf(result) < 1) return messageOf();
+  return responseTo(result, header, messageOf, inOwnTurns).finally(backend.holdResults?.());
 }
 
 /** The response with a result: the message, or its encoding if that is long. `room` has the other answers, if this one counts there. */

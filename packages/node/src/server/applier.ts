@@ -34,7 +34,7 @@ export type ApplierOptions<M extends MachineSignature> = {
   readonly logBytes: number;
   /** Whether the commands are those that a start has found. They owe this work no time, since they don't make the log longer. */
   readonly isStarting: () => boolean;
-  /** Whether a delivered value has to wait, since too much of this work is left. */
+  /** Whether a delivered value has to wait, as when too much of this work is left. If that ends for another reason, call `run`. */
   readonly hasToWait: (state: M["state"], delivered: Plain) => boolean;
   /** Called after each command. If it returns a promise, the next one has to wait until that resolves and a new call returns none. */
   readonly room: () => Promise<void> | null;

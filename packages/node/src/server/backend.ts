@@ -97,9 +97,11 @@ export interface Backend {
    * Proposes `command` to the cluster. Resolves with its result once this member has applied it.
    *
    * @param onlyTo the only leader that may get it, by default any
-   * @param resultBytesMax the memory for its result at the moment. If it is likely to need more, the error is `tooManyRequests`.
+   * @param takeRoom gets the expected size of a long result. If it returns false, the error is `tooManyRequests`.
    */
-  propose(command: ClientCommand, onlyTo?: NodeId | null, resultBytesMax?: number): Promise<StoreResult>;
+  propose(command: ClientCommand, onlyTo?: NodeId | null, takeRoom?: (bytes: number) => boolean): Promise<StoreResult>;
+  /** Until the returned function is called, commands of this member's clients that may have long results wait, and all behind them. */
+  holdResults?(): () => void;
   /** Resolves when this member has applied everything that any member had applied before the call. */
   linearize(): Promise<void>;
   /** This member's current store, an immutable value. */

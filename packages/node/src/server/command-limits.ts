@@ -5,7 +5,7 @@
 
 import type { Plain } from "@quorate/core";
 import { memoryShares } from "../memory.ts";
-import { passWorkOf, reachAtWorst, reachOf, scansIn, scanWorkOf } from "../store/index.ts";
+import { opsIn, passWorkOf, reachAtWorst, reachOf, scansIn, scanWorkOf } from "../store/index.ts";
 import type { StoreState } from "../store/index.ts";
 import type { ClientCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
@@ -18,11 +18,14 @@ const PARTS_MAX = VALUES_MAX - 128 * 1024;
 
 const ANSWER_BYTES = memoryShares().answerBytes;
 
+/** A result with one or two large values is sent at once, and so takes its memory only for a moment. */
+const LONG_RESULT_BYTES = 4 * 1024 * 1024;
+
 /** A transaction may go through all data so many times. In a small store it may do so more often, up to `WORK_MAX`. */
 const PASSES_MAX = 8;
 const WORK_MAX = 4 * 1024 ** 3;
 
-/** Returns the approximate size of what the command reads. @throws MemberError `tooLarge`, `tooMuchData` or `tooMuchWork` */
+/** Returns the approximate size of a long result, and 0 for a short one. @throws MemberError `tooLarge`, `tooMuchData` or `tooMuchWork` */
 export function demandFitting(store: StoreState, command: ClientCommand, bytesMax: number = ANSWER_BYTES): number {
   // Most commands are puts far below the limits, and a put reads only one key.
   if (command.type === "put" && command.key.length + command.value.length < BYTES_MAX / 2) return 0;
@@ -30,7 +33,13 @@ export function demandFitting(store: StoreState, command: ClientCommand, bytesMa
   const bytes = bytesReadBy(store, command);
   if (bytes > bytesMax) throw new MemberError("tooMuchData");
   if (isTooMuchWork(store, command)) throw new MemberError("tooMuchWork");
-  return bytes;
+  return bytes >= LONG_RESULT_BYTES && returnsKeys(command) ? bytes : 0;
+}
+
+function returnsKeys(command: ClientCommand): boolean {
+  const op = command.type === "sessionRequest" ? command.command : command;
+  if (op.type !== "txn" && op.type !== "deleteRange") return false;
+  return opsIn(op).some((one) => (one.type === "range" ? !one.countOnly : one.type !== "txn" && one.prevKv));
 }
 
 /** Whether the command fits into a message between members. The store limits its depth: `TXN_NESTING_MAX`. */

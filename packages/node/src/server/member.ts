@@ -168,7 +168,7 @@ export class Member implements Backend {
   async propose(
     given: ClientCommand | FormerCommand,
     onlyTo: NodeId | null = null,
-    resultBytesMax: number = Infinity,
+    takeRoom?: (bytes: number) => boolean,
   ): Promise<StoreResult> {
     const command = commandOf(given);
     const answerBytes = this.#options.commonShares?.().answerBytes;
@@ -178,7 +178,7 @@ export class Member implements Backend {
     let resultBytes: number;
     try {
       resultBytes = demandFitting(this.store(), command, answerBytes);
-      if (resultBytes > resultBytesMax) throw new MemberError("tooManyRequests");
+      if (resultBytes > 0 && takeRoom?.(resultBytes) === false) throw new MemberError("tooManyRequests");
     } catch (error) {
       // It may have been carried out while the store was smaller, or through a member with more memory.
       const answer = isSendable(command) ? (this.#replication.repeatedAnswerTo?.(command) ?? null) : null;
@@ -207,6 +207,10 @@ export class Member implements Backend {
       this.#options.events.onProposal("failed", command);
       throw error;
     }
+  }
+
+  holdResults(): () => void {
+    return this.#replication.holdResults?.() ?? (() => undefined);
   }
 
   linearize(): Promise<void> {

@@ -63,6 +63,8 @@ export type Replication = {
   readonly ready: Promise<void>;
   /** See `Proposals`. */
   propose(command: ClientCommand, onlyTo?: NodeId | null, resultBytes?: number): Promise<StoreResult>;
+  /** See `Backend`. */
+  holdResults?(): () => void;
   /** The answer to a session's request that this member has applied before, or null. */
   repeatedAnswerTo?(command: ClientCommand): StoreResult | null;
   linearize(): Promise<void>;

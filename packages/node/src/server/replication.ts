@@ -91,6 +91,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #sweeper = new Sweeper();
   readonly #committedMembers = new CommittedMembers();
   readonly #shell: Shell<TotalOrderView<S>>;
+  /** The number of callers of `holdResults` that are not done yet. */
+  #holds = 0;
   /** Requests of operators and of this node itself, for the next turn. */
   #requests: RequestOf<S>[] = [];
   readonly #logged: { readonly end: number; readonly addresses: ReadonlyMap<MemberId, readonly string[]> };
@@ -192,8 +194,9 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       logBytes: options.compaction.bytes,
       isStarting: () => this.#onReady !== null,
       hasToWait: ({ machine: store }, delivered) => {
-        const next = isSwept(store) ? null : otherThanPut(delivered);
-        return next !== null && isCrowdedFor(store, next.command);
+        const next = isSwept(store) && this.#holds === 0 ? null : otherThanPut(delivered);
+        if (next === null) return false;
+        return (this.#holds > 0 && this.#proposals.awaits(next)) || isCrowdedFor(store, next.command);
       },
       room: () => this.#saver.room(),
       relieve: ({ machine: store }) => (isSwept(store) ? null : this.#saver.relieve(() => pagesOf(store))),
@@ -292,6 +295,14 @@ export class ReplicatedStore<S extends Signature> implements Replication {
 
   propose(command: ClientCommand, onlyTo: NodeId | null = null, resultBytes = 0): Promise<StoreResult> {
     return this.#proposals.propose(command, onlyTo, resultBytes);
+  }
+
+  holdResults(): () => void {
+    this.#holds += 1;
+    return () => {
+      this.#holds -= 1;
+      this.#applier.run();
+    };
   }
 
   repeatedAnswerTo(command: ClientCommand): StoreResult | null {

@@ -4,7 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { memoryShares } from "../memory.ts";
 import { peerLimits } from "../peers/index.ts";
 import { raftRunnable } from "../protocols/raft.ts";
-import { get, put } from "../store/testing/requests.ts";
+import { del, get, put, txn } from "../store/testing/requests.ts";
 import type { ClientCommand, SessionRequest } from "../store/types.ts";
 import { wholeMembers } from "./testing/members-rig.ts";
 
@@ -33,15 +33,20 @@ test("a retry gets the first answer, although the request would now read too muc
   await expect(propose({ ...request, client: `${client}0` })).rejects.toMatchObject({ fault: "tooMuchData" });
 });
 
-test("a request whose result has no room at the moment is refused without any effect", async () => {
+test("a request whose long result has no room is refused without any effect", async () => {
   const { trio, memberOf } = wholeMembers(raftRunnable);
   onTestFinished(() => trio.stop());
   const [leader] = await trio.led();
-  const member = memberOf(leader);
-  await Promise.all([member.propose(put("long", "v".repeat(10_000))), trio.pass(200)]);
-  const command = { type: "txn", compare: [], success: [put("key", "v"), get("long")], failure: [] } as const;
+  const propose = async (command: ClientCommand, hasRoom = false) => {
+    const proposed = memberOf(leader).propose(command, null, () => hasRoom);
+    return (await Promise.all([proposed.catch(({ fault }) => fault), trio.pass(500)]))[0];
+  };
+  for (const key of "abcde") await propose(put(key, "v".repeat(1_000_000)));
   const { revision } = leader.store;
-  await expect(member.propose(command, null, 9_000)).rejects.toMatchObject({ fault: "tooManyRequests" });
-  const [result] = await Promise.all([member.propose(command, null, 11_000), trio.pass(200)]);
-  expect(result).toMatchObject({ ok: true, revision: revision + 1 });
+  const reading = txn([put("key", "v"), get("a", "f")]);
+  expect([await propose(reading), await propose(del("a", "f", true))]).toEqual(["tooManyRequests", "tooManyRequests"]);
+  expect(await propose(reading, true)).toMatchObject({ ok: true, revision: revision + 1 });
+  // These results are short.
+  expect(await propose(txn([put("key", "v"), get("a")]))).toMatchObject({ ok: true });
+  expect(await propose(del("a", "f"))).toMatchObject({ ok: true });
 });

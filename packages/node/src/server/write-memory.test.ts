@@ -124,13 +124,26 @@ test.each([
   expect(new Set(trio.members.map(({ store }) => store.revision))).toEqual(new Set([names.length + 2]));
 });
 
-test("a member counts what a command will read, until it has the result", async () => {
+test("a member counts a long result until it has it", async () => {
   const { trio, memberOf } = wholeMembers(raftRunnable);
   onTestFinished(() => trio.stop());
   const member = memberOf((await trio.led())[0]);
   await Promise.all([member.propose(long), trio.pass(200)]);
-  const result = member.propose(del("key", "", true));
-  expect(member.writeBytes).toBeGreaterThan(VALUE.length);
+  const result = member.propose(txn([put("a", "1"), ...Array.from({ length: 50 }, () => get("key"))]));
+  expect(member.writeBytes).toBeGreaterThan(50 * VALUE.length);
   await Promise.all([result, trio.pass(200)]);
   expect(member.writeBytes).toBe(0);
+});
+
+test("while results are held, only the member's own transactions wait, and the commands behind them", async () => {
+  const trio = new Trio(raftRunnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
+  onTestFinished(() => trio.stop());
+  const [leader, follower] = await trio.led();
+  const release = follower.holdResults();
+  await Promise.all([leader.propose(txn([long])), follower.propose(long), trio.pass(200)]);
+  const held = Promise.all([follower.propose(txn([long])), follower.propose(long)]);
+  await trio.pass(200);
+  expect([leader.store.revision, follower.store.revision]).toEqual([5, 3]);
+  release();
+  await held;
 });

@@ -1,4 +1,4 @@
-/** The commands in progress, their results and a log beyond its usual size share one limit. All three are large under the same load. */
+/** The commands in progress, their long results and a log beyond its usual size share one limit. All three are large under the same load. */
 
 import { leftOf } from "../memory.ts";
 

@@ -10,6 +10,7 @@ export { indexSizeOf } from "./index-size.ts";
 export { KEPT_BYTES_MAX, KEPT_BYTES_MIN } from "./kept-reads.ts";
 export { keyOf } from "./keys.ts";
 export { workOut } from "./long-commands.ts";
+export { opsIn } from "./own-puts.ts";
 export { storeMachine } from "./machine.ts";
 export { isSorted, keysInParts, surveyOf } from "./long-range.ts";
 export { range, rangeInSlices } from "./range.ts";

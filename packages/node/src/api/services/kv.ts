@@ -12,7 +12,7 @@ import { demandVoter, Encoded, unary, voterUnary } from "../methods.ts";
 import type { NamedMethod } from "../methods.ts";
 import { putEncoder } from "../put-responses.ts";
 import { readRange } from "../ranges.ts";
-import { inOwnTurns, responseTo } from "../result-parts.ts";
+import { responseToWrite } from "../result-parts.ts";
 import { sessionOf, through } from "../sessions.ts";
 import { readTxn } from "../transactions.ts";
 import { memoryOfTxn } from "../txn-memory.ts";
@@ -47,9 +47,9 @@ export function kvMethods(member: ApiMember): readonly NamedMethod[] {
       async (request, size, context) => {
         const op = deleteRangeOpOf(request);
         checkRange(op);
-        const { value, revision } = await member.propose(through(sessionOf(context), op), size);
+        const { value, revision } = await member.propose(through(sessionOf(context), op), size, context);
         const [result, header] = [resultOf(value, "deleteRange"), member.header(revision)];
-        return await responseTo(result, header, () => deleteRangeResponse(result, header), inOwnTurns);
+        return await responseToWrite(backend, result, header, () => deleteRangeResponse(result, header));
       },
     ),
 
@@ -64,9 +64,9 @@ export function kvMethods(member: ApiMember): readonly NamedMethod[] {
           if (!isSerializable(request)) await backend.linearize();
           return await readTxn(member, op, context);
         }
-        const { value, revision } = await member.propose(through(sessionOf(context), op), size);
+        const { value, revision } = await member.propose(through(sessionOf(context), op), size, context);
         const [result, header] = [resultOf(value, "txn"), member.header(revision)];
-        return await responseTo(result, header, () => txnResponse(result, header), inOwnTurns);
+        return await responseToWrite(backend, result, header, () => txnResponse(result, header));
       },
       (request) => memoryOfTxn(request, member.longRequests.bytesMax),
     ),
