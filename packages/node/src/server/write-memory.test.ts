@@ -147,3 +147,20 @@ test("while results are held, only the member's own transactions wait, and the c
   release();
   await held;
 });
+
+test("a transaction is judged after writes that the followers have committed before the leader's disk has them", async () => {
+  const trio = new Trio(raftRunnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000 });
+  onTestFinished(() => trio.stop());
+  const [leader] = await trio.led();
+  await trio.pass(200);
+  let flush = (): void => undefined;
+  trio.flushes.set(leader, new Promise((resolve) => (flush = resolve)));
+  for (let key = 0; key < 10; key++) void leader.propose(put(`k/${key}`, VALUE));
+  await trio.pass(200);
+  expect([leader.view.commitIndex, leader.store.revision]).toEqual([leader.view.lastIndex, 1]);
+  const compare = Array.from({ length: 10_000 }, () => ifVersion("k", 0, "l"));
+  const end = leader.propose(txn([put("a", "1")], [], compare)).catch(({ fault }) => fault);
+  flush();
+  await trio.pass(200);
+  expect(await end).toBe("tooManyRequests");
+});

@@ -31,6 +31,8 @@ export class Trio<S extends Signature> {
   slow: ReplicatedStore<S> | null = null;
   /** All messages and questions to and from it are lost. */
   cutOff: ReplicatedStore<S> | null = null;
+  /** The writes of these members end when their promises resolve. */
+  readonly flushes: Map<ReplicatedStore<S> | undefined, Promise<void>> = new Map();
   /** The number of messages that members have held back. */
   held = 0;
   /** Whether a line that is seconds behind drops messages, as the transport's do. */
@@ -63,7 +65,7 @@ export class Trio<S extends Signature> {
         setup,
         origin: self,
         durable: runnable.protocol.initial(runnable.config(setup)),
-        write: () => Promise.resolve(),
+        write: () => this.flushes.get(this.members[at]) ?? Promise.resolve(),
         storage: { ...IDLE.storage, room: () => (this.slow === this.members[at] ? this.#room() : null) },
         send: (to, message) => {
           const receiver = this.#muted === this.members[at] ? undefined : this.#reached(self, to);
