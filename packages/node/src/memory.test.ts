@@ -55,11 +55,6 @@ test("the space for new objects stays small, with room for the requests of many 
   expect(size).toBeLessThan(12);
 });
 
-test("it becomes larger only while very many writes are under way", () => {
-  expect(newSpaceOf("tuneCollector(); letNewSpaceGrow(() => 100);")).toBeLessThan(12);
-  expect(newSpaceOf("tuneCollector(); letNewSpaceGrow(() => 300);")).toBeGreaterThan(12);
-});
-
 test("the size that a user has set for it counts", () => {
   expect(newSpaceOf("tuneCollector(); letNewSpaceGrow();", "--max-semi-space-size=16")).toBeGreaterThan(12);
 });

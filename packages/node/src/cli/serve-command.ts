@@ -56,8 +56,7 @@ export async function serveCommand(words: ServeWords, onServing: (start: Start) 
   const otherHost = options.autoTls ? otherHostWarning(options) : null;
   if (otherHost !== null) log.warn({}, otherHost);
   letHeapGrow();
-  const { member } = node;
-  letNewSpaceGrow(() => member.pending);
+  letNewSpaceGrow();
   let monitor: Monitor | null = null;
   try {
     monitor = await monitorOf(options, node, metrics);
