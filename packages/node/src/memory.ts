@@ -142,6 +142,9 @@ export type MemoryShares = {
   readonly unreadBytes: number;
 };
 
+/** A shorter request counts with its call, and not towards the limits for long ones. */
+export const LONG_REQUEST_BYTES: number = 4 * 1024;
+
 /** A limit does not fall below this part of its share, so that its work goes on. */
 const LEAST_PART = 1 / 8;
 

@@ -1,5 +1,6 @@
 /** Turns handlers of messages into methods that receive and return bytes. */
 
+import { LONG_REQUEST_BYTES } from "../memory.ts";
 import { codecOf } from "./codec.ts";
 import { MEMBER_FAULTS, REQUEST_ERRORS, fail, isExpected, statusOf } from "./errors.ts";
 import { UNREAD_MS } from "./member.ts";
@@ -9,9 +10,6 @@ import type { Answer, CallContext, Method, ServerStream, StreamHandler, UnaryCon
 
 /** Smaller answers can wait for their clients in any number. */
 const LARGE_BYTES = 256 * 1024;
-
-/** Requests that take less memory can run in any number, so that long ones never keep them out. */
-const LONG_REQUEST_BYTES = 4 * 1024;
 
 export type NamedMethod = readonly [path: string, method: Method];
 

@@ -42,7 +42,9 @@ test("long writes through all members, while transactions and ranges read much",
   const put = (client: ApiClient, key: string) => endOf(client.call("KV", "Put", { key: Buffer.from(key), value }));
   const everyMemberWrites = () => Promise.all(members.map(([client]) => put(client, "a")));
   await expect.poll(everyMemberWrites).toEqual(["ok", "ok", "ok"]);
-  for (let key = 0; key < VALUES; key++) await put(members[0]?.[0] as ApiClient, `read/${key}`);
+  for (let key = 0; key < VALUES; key++) {
+    await expect.poll(() => put(members[0]?.[0] as ApiClient, `read/${key}`)).toBe("ok");
+  }
 
   const all = { key: Buffer.from("read/"), range_end: Buffer.from("read0") };
   const success = [{ request_put: { key: Buffer.from("a") } }, { request_range: all }];
@@ -62,6 +64,7 @@ test("long writes through all members, while transactions and ranges read much",
       repeat(3, () => endOf(reader.call("KV", "Range", all))),
     ]),
   );
+  expect(ends).toContain("ok");
   const expected = /^ok$|too many requests|space exceeded|timed out|leader/;
   expect([...ends].filter((end) => !expected.test(end))).toEqual([]);
   await expect.poll(everyMemberWrites).toEqual(["ok", "ok", "ok"]);

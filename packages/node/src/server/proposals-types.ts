@@ -28,7 +28,7 @@ export type ProposalsOptions<C extends Plain> = ForwardedLotsOptions<C> & {
   readonly pendingMax: number;
   /** The approximate size of all commands in progress, with a new one of `bytes`, unless that is the only one. */
   readonly pendingBytesMax: (bytes: number) => number;
-  /** With so many unapplied bytes in the log, further commands wait before it. Each member needs memory for them. By default there is no limit. */
+  /** Commands wait while the log has this many unapplied bytes, since each member needs memory for those. Default: no limit. */
   readonly unappliedBytesMax?: () => number;
   /** The approximate size of commands that a leader may have been sent without having answered. The others wait here. */
   readonly unansweredBytesMax: number;

@@ -1,9 +1,9 @@
 /** The size of the commands that this member has given to the protocol, and has not applied yet. */
 
+import type { Waiting } from "../protocols/index.ts";
 import { Queue } from "../queue.ts";
 
-/** Values with ascending numbers, of which those up to `done` no longer wait. */
-export type Progress = { readonly done: number; readonly last: number };
+export type Progress = Pick<Waiting, "done" | "last">;
 
 export class Unapplied {
   readonly #unlogged = new Stage();

@@ -1,9 +1,6 @@
 /** The commands in progress, their long results and a log beyond its usual size share one limit. All three are large under the same load. */
 
-import { leftOf } from "../memory.ts";
-
-/** Shorter commands count with their calls. They are not refused because long ones have left much in memory. */
-const SHORT_BYTES = 4 * 1024;
+import { leftOf, LONG_REQUEST_BYTES } from "../memory.ts";
 
 export type WriteRoomOptions = {
   readonly shareBytes: () => number;
@@ -28,7 +25,8 @@ export class WriteRoom {
   /** The size that all commands in progress may have together with a new one of `bytes`. */
   pendingBytesMax(bytes: number): number {
     const share = this.#options.shareBytes();
-    return bytes < SHORT_BYTES ? share : leftOf(share, this.#besidesCommands);
+    // Short commands are not refused because long ones have left much in memory.
+    return bytes < LONG_REQUEST_BYTES ? share : leftOf(share, this.#besidesCommands);
   }
 
   get #besidesCommands(): number {
