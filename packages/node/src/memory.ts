@@ -146,7 +146,7 @@ export type MemoryShares = {
 export const LONG_REQUEST_BYTES: number = 4 * 1024;
 
 /** A limit does not fall below this part of its share, so that its work goes on. */
-const LEAST_PART = 1 / 8;
+export const LEAST_PART: number = 1 / 8;
 
 /** What is left of a share while others take `takenBytes`. Long writes and answers can't all have their full shares at once. */
 export function leftOf(shareBytes: number, takenBytes: number): number {

@@ -37,6 +37,7 @@ import { endAll, SLOW_FLUSH_MS } from "./shutdown.ts";
 import { BootstrapError, newIdentity, ServedBeforeError } from "./server/bootstrap.ts";
 import type { AskCluster } from "./server/bootstrap.ts";
 import { commonShares } from "./server/common-shares.ts";
+import { SpareMemory } from "./spare-memory.ts";
 import { firstVotersOf, readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
 import { demandCommitted, demandDurable } from "./server/lost-data.ts";
@@ -59,6 +60,8 @@ export type RunningNode = {
   readonly member: Member;
   readonly peers: () => readonly PeerStatus[];
   readonly watches: () => WatchFigures;
+  /** The part of their usual size that the limits for requests, answers, the log and the cache have now. */
+  readonly limitsRatio?: () => number;
   readonly clientAddresses: readonly PeerAddress[];
   readonly peerAddresses: readonly PeerAddress[];
   /** Resolves with the reason if the node can't continue. It has then stopped. */
@@ -130,11 +133,13 @@ async function start<S extends Signature>(
   const corrupted = new Promise<Error>((resolve) => {
     onCorrupt = resolve;
   });
+  const spare = new SpareMemory();
+  const { cacheBytes } = memoryShares();
   const storage = await openStorage({
     directory: options.dataDir,
     identity: { clusterId: identity.clusterId, memberId: identity.memberId },
     layout: runnable.layout,
-    cacheBytes: memoryShares().cacheBytes,
+    cacheBytes: () => spare.of(cacheBytes),
     sync: options.sync,
     onCorrupt,
     onLost: onCorrupt,
@@ -170,6 +175,7 @@ async function start<S extends Signature>(
       identity,
       admission,
       storage,
+      spare,
       corrupted,
       clientTls,
       peerTls,
@@ -339,6 +345,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
         leaseTtlMin: Math.ceil((1.5 * options.electionMs) / 1000),
         isUpgrading,
         commonShares: commonShares(peers),
+        spare: given.spare,
       },
       metrics: telemetry.api,
       spans: given.spans,
@@ -357,6 +364,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     member,
     peers: () => peers.status(),
     watches: api.watches,
+    limitsRatio: () => given.spare.of(1),
     clientAddresses: api.addresses,
     peerAddresses: peers.addresses,
     failed,

@@ -9,7 +9,6 @@ import { NAMED_PROTOCOL } from "./admission/introduction.ts";
 import { listingOf } from "./admission/prepare.ts";
 import type { Listing } from "./admission/rules.ts";
 import type { NodeOptions } from "./config/options.ts";
-import { memoryShares } from "./memory.ts";
 import type { Peers } from "./peers/index.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
 import { chunksIn } from "./protocols/runnable.ts";
@@ -18,10 +17,12 @@ import { commonShares, heapFeature } from "./server/common-shares.ts";
 import { heapFullMs } from "./server/heap.ts";
 import type { Identity } from "./server/identity.ts";
 import { LEASE_LOTS } from "./server/lease-lots.ts";
+import { LogLimits } from "./server/log-limits.ts";
 import { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
 import { ReplicatedStore } from "./server/replication.ts";
 import { monotonicClock } from "./shell/clock.ts";
+import type { SpareMemory } from "./spare-memory.ts";
 import type { Storage } from "./storage/index.ts";
 import type { MemberId } from "./store/types.ts";
 import type { Spans } from "./telemetry/spans.ts";
@@ -44,9 +45,6 @@ export const FEATURES: readonly string[] = [
   heapFeature(),
 ];
 
-/** The share of a snapshot's commands that stay in the log, for members that lack a few. */
-const KEPT_SHARE = 0.05;
-
 export type MemberParts<S extends Signature> = {
   readonly recording: Recording<S> | null;
   readonly runnable: Runnable<S>;
@@ -55,6 +53,7 @@ export type MemberParts<S extends Signature> = {
   readonly setup: ProtocolSetup;
   readonly identity: Identity;
   readonly storage: Storage<S["durable"]>;
+  readonly spare: SpareMemory;
   readonly spans: Spans | null;
 };
 
@@ -67,6 +66,7 @@ export function openMember<S extends Signature>(
     setup,
     identity,
     storage,
+    spare,
     spans,
     heard,
     dropped,
@@ -96,7 +96,6 @@ export function openMember<S extends Signature>(
     replicate: (listener, forward) => {
       const { durable } = storage;
       if (durable === null) throw new Error("A member begins with what its disk holds.");
-      const { logBytes, changedBytes } = memoryShares();
       return new ReplicatedStore<S>({
         runnable,
         protocol: recording?.protocol ?? runnable.protocol,
@@ -116,11 +115,12 @@ export function openMember<S extends Signature>(
         finishesCompactions: (of) => peers.hadFeature(of, UNFINISHED_COMPACTIONS),
         readsSegments: (of) => peers.hadFeature(of, SEGMENTS),
         commonShares: shares,
+        spare,
         lines: peers,
         forward,
         requestTimeoutMs,
         pendingMax: PENDING_MAX,
-        compaction: { commands: options.snapshotCount, bytes: logBytes, changedBytes, kept: KEPT_SHARE },
+        compaction: new LogLimits(options.snapshotCount, spare),
         clock: monotonicClock,
         random: Math.random,
         listener,

@@ -28,7 +28,7 @@ test("a member's answers give way to the writes of its backend", () => {
 test("they also give way to a crowd of calls and watchers", () => {
   const limits = { ...TEST_LIMITS, answerBytes: 800, callBytes: 1_000 };
   const { answerRoom, crowd } = new ApiMember(new TestBackend(), limits, () => undefined);
-  crowd.add(550);
-  answerRoom.begin(500);
-  expect(() => answerRoom.begin(501)).toThrow(NoRoomError);
+  crowd.add(750);
+  answerRoom.begin(400);
+  expect(() => answerRoom.begin(401)).toThrow(NoRoomError);
 });

@@ -24,7 +24,7 @@ export class AnswerRoom {
   readonly #othersBytes: () => number;
   #taken = 0;
 
-  /** @param othersBytes the memory that writes and a crowd of clients take now. Reads give way, since they can do with less. */
+  /** @param othersBytes the memory of this share that other work takes now. Reads give way, since they can do with less. */
   constructor(shareBytes: number, othersBytes: () => number = () => 0) {
     this.#shareBytes = shareBytes;
     this.#othersBytes = othersBytes;

@@ -38,7 +38,7 @@ test("watchers count with the calls, and leave room for other methods", async ()
 
 test.each([
   [5, ["ok", "ok", "ok"]],
-  [30, ["ok", "refused", "refused"]],
+  [32, ["ok", "refused", "refused"]],
 ])("with %i watchers, long writes at the same time end as %j", async (watchers, expected) => {
   const { served, client, watch } = await started();
   await watch(watchers);
@@ -61,7 +61,7 @@ test("with a crowd, a transaction or a deletion has less room for its result", a
     await watch(watchers);
     await client.call("KV", "Txn", { success: [{ request_put: { key } }] });
     await client.call("KV", "DeleteRange", { key });
-    answers.push(propose.mock.calls.slice(-2).map(([, , takeRoom]) => takeRoom?.(30_000)));
+    answers.push(propose.mock.calls.slice(-2).map(([, , takeRoom]) => takeRoom?.(120_000)));
   }
   expect(answers).toEqual([
     [true, true],

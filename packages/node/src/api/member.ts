@@ -3,9 +3,10 @@
 import type { Backend } from "../server/backend.ts";
 import { membersOf, revisionOf } from "../store/index.ts";
 import type { ClientCommand, OpResult, StoreResult } from "../store/types.ts";
-import { leftOf, memoryShares } from "../memory.ts";
+import { memoryShares } from "../memory.ts";
 import type { MemoryShares } from "../memory.ts";
 import { PendingBytes } from "../server/pending-bytes.ts";
+import { SpareMemory } from "../spare-memory.ts";
 import { AnswerRoom } from "./answer-room.ts";
 import { Crowd } from "./crowd.ts";
 import { REQUEST_ERRORS, STORE_ERRORS, fail } from "./errors.ts";
@@ -44,6 +45,8 @@ export type ApiLimits = {
   readonly arrivingBytes?: number;
   /** The maximal memory of all open calls and watchers, by default a share of the heap. */
   readonly callBytes?: number;
+  /** Lowers the limits for long requests and answers. By default only the open calls and watchers count there. */
+  readonly spare?: SpareMemory;
   /** The size of the waiting data of all calls from which on each queues little, by default a share of the heap. */
   readonly unreadBytes?: number;
   /** How long a client may stop reading a snapshot or another long answer, or sending a long request, by default `UNREAD_MS`. */
@@ -78,6 +81,7 @@ export class ApiMember {
   readonly sharedBytes: SharedBytes = new SharedBytes();
   /** A request is in the heap for as long as it waits, as for a leader or a lock. */
   readonly longRequests: PendingBytes;
+  readonly #spare: SpareMemory;
   readonly #writeAnswers: WriteAnswers;
   readonly #clusterId: Int64;
   readonly #memberId: Int64;
@@ -91,10 +95,13 @@ export class ApiMember {
     this.backend = backend;
     this.onFault = onFault;
     this.limits = limits;
-    this.crowd = new Crowd(limits.callBytes ?? memoryShares().callBytes);
+    const callBytes = limits.callBytes ?? memoryShares().callBytes;
+    const spare = limits.spare ?? new SpareMemory(callBytes);
+    this.#spare = spare;
+    this.crowd = new Crowd(callBytes, spare);
     const answerBytes = limits.answerBytes ?? memoryShares().answerBytes;
-    this.#writeAnswers = new WriteAnswers(answerBytes, this.crowd);
-    const othersBytes = (): number => (backend.writeBytes ?? 0) + this.crowd.excessBytes;
+    this.#writeAnswers = new WriteAnswers(answerBytes, spare);
+    const othersBytes = (): number => (backend.writeBytes ?? 0) + answerBytes - spare.of(answerBytes);
     this.answerRoom = new AnswerRoom(answerBytes, othersBytes);
     this.watcherRoom = new WatcherRoom(limits.watcherBytes ?? memoryShares().watcherBytes, this.crowd);
     this.unreadRoom = new UnreadRoom(limits.unreadBytes ?? memoryShares().unreadBytes);
@@ -131,7 +138,7 @@ export class ApiMember {
 
   /** Counts a long request until `work` has ended. @throws MemberError (by rejection) `tooManyRequests`, or the error of `work` */
   duringLongRequest<T>(bytes: number, work: () => Promise<T>): Promise<T> {
-    return this.longRequests.during(bytes, work, leftOf(this.longRequests.bytesMax, this.crowd.excessBytes));
+    return this.longRequests.during(bytes, work, this.#spare.of(this.longRequests.bytesMax));
   }
 
   /**

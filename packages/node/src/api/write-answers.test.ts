@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { Crowd } from "./crowd.ts";
+import { SpareMemory } from "../spare-memory.ts";
 import { WriteAnswers } from "./write-answers.ts";
 
 test("long answers of writes have a limit together, until their clients have taken them", () => {
-  const answers = new WriteAnswers(800, new Crowd(1_000));
+  const answers = new WriteAnswers(800, new SpareMemory(1_000));
   const closes: (() => void)[] = [];
   const take = (bytes: number) => answers.take(bytes, { onClosed: (close) => closes.push(close) });
   expect([800, 700, 101, 100].map(take)).toEqual([true, true, false, true]);
@@ -12,11 +12,11 @@ test("long answers of writes have a limit together, until their clients have tak
 });
 
 test("a crowd leaves less room for each, and a few clients don't", () => {
-  const crowd = new Crowd(1_000);
-  const answers = new WriteAnswers(800, crowd);
+  const spare = new SpareMemory(1_000);
+  const answers = new WriteAnswers(800, spare);
   const take = (bytes: number) => answers.take(bytes, { onClosed: (close) => close() });
-  crowd.add(250);
+  spare.note("crowd", 250);
   expect(take(800)).toBe(true);
-  crowd.add(300);
-  expect([501, 500].map(take)).toEqual([false, true]);
+  spare.note("crowd", 750);
+  expect([401, 400].map(take)).toEqual([false, true]);
 });

@@ -1,7 +1,6 @@
 /** Limits the long answers of writes. They can't be sent while they are read, so each is in memory until its client has taken it. */
 
-import { leftOf } from "../memory.ts";
-import type { Crowd } from "./crowd.ts";
+import type { SpareMemory } from "../spare-memory.ts";
 import type { UnaryContext } from "./transport/transport.ts";
 
 /** Only one is in the heap at a time, and the others are encoded outside of it. So together they may have so many shares. */
@@ -9,18 +8,18 @@ const SHARES = 2;
 
 export class WriteAnswers {
   readonly #shareBytes: number;
-  readonly #crowd: Crowd;
+  readonly #spare: SpareMemory;
   #taken = 0;
 
-  constructor(shareBytes: number, crowd: Crowd) {
+  constructor(shareBytes: number, spare: SpareMemory) {
     this.#shareBytes = shareBytes;
-    this.#crowd = crowd;
+    this.#spare = spare;
   }
 
   /** Returns whether there was room for an answer of the expected size. It counts until the call has ended. */
   take(bytes: number, client: Pick<UnaryContext, "onClosed">): boolean {
-    const { excessBytes } = this.#crowd;
-    if (excessBytes > 0 && bytes > leftOf(this.#shareBytes, excessBytes)) return false;
+    const left = this.#spare.of(this.#shareBytes);
+    if (left < this.#shareBytes && bytes > left) return false;
     if (this.#taken > 0 && this.#taken + bytes > SHARES * this.#shareBytes) return false;
     this.#taken += bytes;
     client.onClosed(() => void (this.#taken -= bytes));

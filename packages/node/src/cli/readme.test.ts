@@ -39,6 +39,7 @@ test("the README has each metric of a member's own", () => {
     status: () => ({ ...status, isLearner: false, errors: [] }),
     pending: () => 0,
     lastIndex: () => 0,
+    limitsRatio: () => 1,
     store: () => ({ keys: 0, revision: 1, compacted: 0 }),
     peers: () => [],
     watches: () => ({ streams: 0, watchers: 0, slow: 0 }),

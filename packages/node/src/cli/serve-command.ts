@@ -113,7 +113,7 @@ function logOf({ logLevel, logOutputs, name }: NodeOptions): NodeLog {
 
 async function monitorOf(
   options: NodeOptions,
-  { member, peers, watches }: RunningNode,
+  { member, peers, watches, limitsRatio = () => 1 }: RunningNode,
   metrics: Metrics,
 ): Promise<Monitor> {
   metrics.watch({
@@ -127,6 +127,7 @@ async function monitorOf(
     },
     peers,
     watches,
+    limitsRatio,
   });
   return await openMonitor({
     listen: options.listenMetricsUrls.map(addressOf),

@@ -17,7 +17,7 @@ function farBehind() {
     isInOrder: (message) => message === "h",
     bytesOf: (message) => message.length,
     backlog,
-    bytesMax: LIMIT,
+    bytesMax: () => LIMIT,
     electionMs: 1_000,
     clock,
     leader: () => leader,

@@ -20,9 +20,9 @@ export type HeldMessagesOptions<Message> = {
   readonly bytesOf: (message: Message) => number;
   readonly backlog: Backlog;
   /** With a backlog of this size the member is far behind. */
-  readonly bytesMax: number;
+  readonly bytesMax: () => number;
   /** The size that the held messages of each sender may have. Default: the same. */
-  readonly heldBytesMax?: number;
+  readonly heldBytesMax?: () => number;
   readonly electionMs: number;
   readonly clock: Pick<Clock, "now">;
   readonly leader: () => NodeId | null;
@@ -91,7 +91,7 @@ export class HeldMessages<Message> {
     if (hasWork) onHeld();
     const line = known ?? { held: new Queue(), bytes: 0, hasGap: false, heardAt: now, deliveredAt: now };
     this.#lines.set(from, line);
-    line.hasGap ||= line.bytes >= heldBytesMax;
+    line.hasGap ||= line.bytes >= heldBytesMax();
     if (!line.hasGap) {
       const bytes = bytesOf(message);
       line.held.add({ message, bytes });
@@ -137,15 +137,15 @@ export class HeldMessages<Message> {
 
   get #isFarBehind(): boolean {
     const { backlog, bytesMax, clock, electionMs } = this.#options;
-    if (backlog.waitingBytes < bytesMax) return false;
+    if (backlog.waitingBytes < bytesMax()) return false;
     const isAfterChange = clock.now() - this.#leaderChangedAt < electionMs * AFTER_CHANGE.elections;
-    return !isAfterChange || backlog.waitingBytes >= bytesMax * AFTER_CHANGE.times;
+    return !isAfterChange || backlog.waitingBytes >= bytesMax() * AFTER_CHANGE.times;
   }
 
   /** Whether a member that is far behind may take more work, so long after the last message. */
   #mayTake(quietMs: number): boolean {
     const { backlog, bytesMax, electionMs } = this.#options;
     const done = backlog.doneBytes - this.#doneBefore;
-    return this.#taken <= (quietMs >= electionMs * QUIET_SHARE ? done + bytesMax * ADDED_SHARE : done * PACE);
+    return this.#taken <= (quietMs >= electionMs * QUIET_SHARE ? done + bytesMax() * ADDED_SHARE : done * PACE);
   }
 }

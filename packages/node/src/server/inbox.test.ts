@@ -25,7 +25,7 @@ function receiving() {
       volatile: raftRunnable.protocol.start(raftRunnable.config(setup), initial).state.volatile,
     }),
     commands: { doneBytes: 0, waitingBytes: 0 },
-    logBytes: 3 * VALUE_BYTES,
+    logBytes: () => 3 * VALUE_BYTES,
     storeChunks: (chunks) => new Promise((end, fail) => writes.push({ count: chunks.length, end, fail })),
     electionMs: 1_000,
     clock,

@@ -19,7 +19,7 @@ export type InboxOptions<S extends Signature> = {
   readonly state: () => State<S>;
   /** The delivered commands, and the size that the unapplied ones may have. */
   readonly commands: Backlog;
-  readonly logBytes: number;
+  readonly logBytes: () => number;
   readonly storeChunks: (chunks: readonly Plain[]) => Promise<void>;
   readonly onFailure: (error: unknown) => void;
 } & Pick<HeldMessagesOptions<S["message"]>, "electionMs" | "clock" | "leader" | "deliver" | "onHeld" | "onDropped">;
@@ -58,8 +58,8 @@ export class Inbox<S extends Signature> {
       ...common,
       bringsWork: (message) => chunksIn(runnable, message).length > 0,
       backlog: arriving,
-      bytesMax: Math.min(logBytes, CHUNK_BYTES_MAX),
-      heldBytesMax: Math.max(Math.min(logBytes, HELD_BYTES_MAX), CHUNK_BYTES_MAX),
+      bytesMax: () => Math.min(logBytes(), CHUNK_BYTES_MAX),
+      heldBytesMax: () => Math.max(Math.min(logBytes(), HELD_BYTES_MAX), CHUNK_BYTES_MAX),
       deliver: (from, message) => {
         for (const chunk of chunksIn(runnable, message)) arriving.add(chunk);
         this.#early.receive(from, message);

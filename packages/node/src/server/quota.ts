@@ -3,8 +3,9 @@
 import { memoryShares } from "../memory.ts";
 import type { MemoryShares } from "../memory.ts";
 import type { MemberEvents, PassingShortage, Shortage } from "./member-options.ts";
+import { IndexGauge } from "./index-gauge.ts";
 import { PendingBytes } from "./pending-bytes.ts";
-import { alarmsOf, indexSizeOf, isCompacting, sizeInUseOf, sizeOf } from "../store/index.ts";
+import { alarmsOf, isCompacting, sizeInUseOf, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
 import type { ClientCommand, MemberId, PutOp, StoreCommand, StoreOp, StoreResult } from "../store/types.ts";
 
@@ -41,9 +42,6 @@ const PENDING_SHARE = 1 / 4;
 /** A shortage of memory that ends sooner is only a peak, and needs no operator. */
 const LASTING_MS = 30_000;
 
-/** The index is measured again when the store's size has changed by this share of the index's limit. */
-const MEASURED_EVERY = 1 / 32;
-
 export type SpaceAlarmOptions = {
   readonly quotaBytes: number;
   /** The present limit for the index of the keys, by default a share of this process's memory. */
@@ -64,9 +62,7 @@ export class SpaceAlarm {
   /** The alarm in progress. All writes refused in the meantime wait for it. */
   #raising: Promise<StoreResult> | null = null;
   readonly #ownShares = memoryShares();
-  /** The size of the store at the last write, and how much it has gone up and down since its index last had room. */
-  #size = 0;
-  #changedBytes = 0;
+  readonly #index = new IndexGauge();
   readonly #pendingKeys = new PendingBytes(Infinity);
 
   constructor(options: SpaceAlarmOptions) {
@@ -115,14 +111,8 @@ export class SpaceAlarm {
 
   /** The heap would not show it in time: a deletion needs room as well, and Node keeps the longest keys outside of the heap. */
   #isIndexFull(): boolean {
-    const store = this.#options.store();
-    const size = sizeOf(store);
-    this.#changedBytes += Math.abs(size - this.#size);
-    this.#size = size;
-    if (this.#changedBytes < this.#indexBytesMax * MEASURED_EVERY) return false;
-    if (indexSizeOf(store) >= this.#indexBytesMax) return true;
-    this.#changedBytes = 0;
-    return false;
+    const [store, bytesMax] = [this.#options.store(), this.#indexBytesMax];
+    return this.#index.bytesIn(store, bytesMax) >= bytesMax && this.#index.measure(store) >= bytesMax;
   }
 
   #refuseForNow(reason: PassingShortage): StoreResult {

@@ -2,6 +2,7 @@
 
 import type { NodeId, Plain, Signature, TotalOrderProtocol, TotalOrderView } from "@quorate/core";
 import type { MemoryShares } from "../memory.ts";
+import type { SpareMemory } from "../spare-memory.ts";
 import type { Follower, ProtocolSetup, ProtocolView, Runnable } from "../protocols/index.ts";
 import type { Clock } from "../shell/clock.ts";
 import type { ShellObserver } from "../shell/observer.ts";
@@ -41,6 +42,8 @@ export type ReplicationOptions<S extends Signature> = {
   readonly readsSegments: (of: NodeId) => boolean;
   /** The shares of the smallest heap among the members, by default those of this process. */
   readonly commonShares?: () => MemoryShares;
+  /** By default only the state of this member counts there. */
+  readonly spare?: SpareMemory;
   readonly lines: Lines;
   readonly forward: (
     leader: NodeId,

@@ -18,7 +18,9 @@ import type { TotalOrderProtocol, TotalOrderView } from "@quorate/core";
 import type { Follower, ProtocolView } from "../protocols/index.ts";
 import { chunksIn } from "../protocols/runnable.ts";
 import { memoryShares, onReleased } from "../memory.ts";
+import type { MemoryShares } from "../memory.ts";
 import { Shell } from "../shell/shell.ts";
+import { SpareMemory } from "../spare-memory.ts";
 import type { Checkpoint } from "../storage/index.ts";
 import {
   archivedBetween,
@@ -48,6 +50,7 @@ import { segmenterOf } from "./segmenting.ts";
 import { addsOrRemoves, CommittedMembers } from "./committed-members.ts";
 import { HeldTimers } from "./held-timers.ts";
 import { Inbox } from "./inbox.ts";
+import { IndexGauge } from "./index-gauge.ts";
 import { machine, otherThanPut } from "./logged-commands.ts";
 import type { AddressedStore } from "./logged-commands.ts";
 import { addressesIn } from "./logged-members.ts";
@@ -80,6 +83,9 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   readonly #config: S["config"];
   readonly #proposals: Proposals<ClientCommand, StoreResult>;
   readonly #room: WriteRoom;
+  readonly #shares: () => MemoryShares;
+  readonly #spare: SpareMemory;
+  readonly #index = new IndexGauge();
   readonly #reads: LinearizableReads;
   readonly #applier: Applier<AddressedStore>;
   readonly #saver: StateSaver;
@@ -117,16 +123,19 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const common = { origin: options.origin, clock, timeoutMs: requestTimeoutMs, pendingMax, retryMs, wake };
     this.#overload = new Overload(runnable, this.#config, requestTimeoutMs);
     const shares = options.commonShares ?? memoryShares;
+    this.#shares = shares;
+    this.#spare = options.spare ?? new SpareMemory();
     this.#room = new WriteRoom({
+      spare: this.#spare,
       shareBytes: () => shares().pendingBytes,
       own: () => this.#proposals,
       logBytes: () => this.#saver.loggedBytes + this.#applier.waitingBytes,
-      usualLogBytes: options.compaction.bytes,
+      usualLogBytes: () => options.compaction.bytes,
     });
     this.#proposals = new Proposals({
       ...common,
       pendingBytesMax: (bytes) => this.#room.pendingBytesMax(bytes),
-      unappliedBytesMax: () => shares().unappliedBytes,
+      unappliedBytesMax: () => this.#spare.of(shares().unappliedBytes),
       lotBytes: LOT_BYTES,
       unansweredBytesMax: UNANSWERED_BYTES,
       verdictMs: setup.electionMs / 2,
@@ -212,7 +221,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       runnable,
       state: () => stateOf(this.#shell.state),
       commands: this.#applier,
-      logBytes: options.compaction.bytes,
+      logBytes: () => options.compaction.bytes,
       storeChunks: (chunks) => storage.storeChunks(chunks),
       electionMs,
       clock,
@@ -649,6 +658,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #onSlice(): void {
     const hasNews = this.store !== this.#told;
     this.#told = this.store;
+    const indexBytes = this.#index.bytesIn(this.store, this.#shares().indexBytes);
+    this.#spare.note("state", indexBytes + this.#applier.replica.state.bytes);
     this.#saveIfDue();
     this.#inbox.release();
     // The last entries may be the protocol's own, which never count as applied.

@@ -22,7 +22,7 @@ function slowPages(): PageStore {
   let id = 0;
   return new PageStore({
     directory: "none",
-    cacheBytes: MEBIBYTE,
+    cacheBytes: () => MEBIBYTE,
     nextId: () => (id += 1),
     read: (key) => records.get(key.toString("hex")) ?? null,
     commit: async (operations) => {

@@ -14,6 +14,7 @@ import { Trio } from "./testing/trio-rig.ts";
 
 const VALUE = "v".repeat(100_000);
 const long = put("key", VALUE);
+const SMALL = { callBytes: 100_000, indexBytes: 100_000 };
 
 for (const protocol of protocols.values()) {
   protocol((runnable) => {
@@ -70,6 +71,20 @@ for (const protocol of protocols.values()) {
         expect(count("tooManyRequests")).toBeGreaterThan(1);
       });
 
+      test("a crowd leaves less room for long commands, and for those in the log", async () => {
+        const shares = { pendingBytes: 42 * VALUE.length, unappliedBytes: 8 * VALUE.length, callBytes: 1_000 };
+        const { trio, leader, write, count } = await started(shares);
+        for (const spare of trio.spares) spare.note("crowd", 1_000);
+        trio.slow = leader;
+        for (let times = 0; times < 20; times++) {
+          void write(leader);
+          await trio.pass(50);
+        }
+        // One is applied, and ten are a quarter of the limit.
+        expect(count("tooManyRequests")).toBe(9);
+        expect(trio.unappliedAt(leader)).toBeLessThanOrEqual(3);
+      });
+
       test.skipIf(runnable.acceptsAnywhere)("a transaction is judged again after the writes before it", async () => {
         const { trio, leader, follower, ends, write } = await started({});
         const compare = Array.from({ length: 10_000 }, () => ifVersion("k", 1, "l"));
@@ -102,6 +117,28 @@ for (const protocol of protocols.values()) {
     });
   });
 }
+
+test("the index and the answers of sessions lower the limits of every member", async () => {
+  const trio = new Trio(raftRunnable, { logBytes: Infinity, requestTimeoutMs: 1_000_000, shares: SMALL });
+  onTestFinished(() => trio.stop());
+  const [leader] = await trio.led();
+  const send = async (command: ClientCommand) => (await Promise.all([leader.propose(command), trio.pass(200)]))[0];
+  const areLowered = () => trio.spares.map((spare) => spare.of(1) < 1);
+  await send(put("a", "v".repeat(7_000)));
+  expect(areLowered()).toEqual([false, false, false]);
+  for (let key = 0; key < 10; key++) await send(put(`k${key}`.padEnd(20_000), ""));
+  expect(areLowered()).toEqual([true, true, true]);
+  const { revision } = await send(del("k", "l"));
+  await send({ type: "compact", revision });
+  await trio.pass(1_000);
+  expect(areLowered()).toEqual([false, false, false]);
+
+  const opened = await send({ type: "sessionOpen", nonce: "1".repeat(16), limits: null });
+  const client = opened.ok && opened.value.type === "sessionOpened" ? opened.value.client : "";
+  for (let sequence = 1; sequence <= 5; sequence++)
+    await send({ type: "sessionRequest", client, sequence, acknowledged: 0, command: txn([put("b", ""), get("a")]) });
+  expect(areLowered()).toEqual([true, true, true]);
+});
 
 const names = Array.from({ length: Math.ceil(KEPT_BYTES_MIN / VALUE.length) + 1 }, (_, at) => `k${at}`);
 

@@ -13,7 +13,7 @@ const inMemory = (of: readonly CachedRuns[]): number => of.filter(({ runs }) => 
 
 /** A full cache. `use` returns how many of the pages had to be read from the disk. */
 function full() {
-  const cache = new PageCache(ROOM);
+  const cache = new PageCache(() => ROOM);
   const use = (used: readonly CachedRuns[]): number =>
     used.filter((page) => {
       page.isRecent = true;
@@ -84,4 +84,14 @@ test("a forgotten page that an earlier state reads again counts once", () => {
   }
   for (const page of [...first, ...others]) cache.forget(page);
   expect(cache.bytes).toBe(0);
+});
+
+test.each(["add", "addWritten"] as const)("pages leave at the next %s when the limit has fallen", (next) => {
+  let room = ROOM;
+  const cache = new PageCache(() => room);
+  const all = pages(ROOM);
+  for (const page of all) cache.add(page, []);
+  room = ROOM / 4;
+  for (const page of pages(1)) cache[next](page, []);
+  expect([cache.bytes, inMemory(all)]).toEqual([room, room]);
 });

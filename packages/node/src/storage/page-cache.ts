@@ -29,7 +29,7 @@ const PASSING_SHARE = 1 / 32;
 
 /** Corbató's clock (1968): a hand goes around, and removes the entries that were not used since it last passed. */
 export class PageCache {
-  readonly #bytesMax: number;
+  readonly #bytesMax: () => number;
   /** The pages with their entries in memory, and some without. */
   #held: CachedRuns[] = [];
   #hand = 0;
@@ -40,7 +40,8 @@ export class PageCache {
   #passingBytes = 0;
   #random = 1;
 
-  constructor(bytesMax: number) {
+  /** If the limit falls, pages leave when the next one is read or written. */
+  constructor(bytesMax: () => number) {
     this.#bytesMax = bytesMax;
   }
 
@@ -50,8 +51,9 @@ export class PageCache {
 
   /** Called when the entries of `page` were read. They may be removed at once if there is no space. */
   add(page: CachedRuns, runs: Parts<unknown>): void {
+    this.#trim();
     page.runs = runs;
-    if (this.#bytes + page.memory > this.#bytesMax && !this.#isChosen()) {
+    if (this.#bytes + page.memory > this.#bytesMax() && !this.#isChosen()) {
       this.#addPassing(page);
       return;
     }
@@ -59,12 +61,13 @@ export class PageCache {
     this.#held.push(page);
     this.#live += 1;
     this.#bytes += page.memory;
-    while (this.#bytes > this.#bytesMax) this.#pass();
+    this.#trim();
   }
 
   /** Called when the entries of `page` were written. They only stay while little is in memory, see `WRITTEN_SHARE`. */
   addWritten(page: CachedRuns, runs: Parts<unknown>): void {
-    if (this.#bytes + page.memory <= this.#bytesMax * WRITTEN_SHARE) this.add(page, runs);
+    this.#trim();
+    if (this.#bytes + page.memory <= this.#bytesMax() * WRITTEN_SHARE) this.add(page, runs);
   }
 
   /** Called when the page is replaced, or nothing refers to it any more. */
@@ -74,6 +77,10 @@ export class PageCache {
     if (this.#held.length <= 2 * this.#live + FEW) return;
     this.#held = this.#held.filter((one) => this.#isHeld(one));
     this.#hand = 0;
+  }
+
+  #trim(): void {
+    while (this.#bytes > this.#bytesMax()) this.#pass();
   }
 
   /** At random: with a simple count, a page that is read at regular intervals could always lose. */
@@ -86,7 +93,7 @@ export class PageCache {
     this.#passing.add(page);
     this.#passingBytes += page.memory;
     for (const oldest of this.#passing) {
-      if (oldest === page || this.#passingBytes <= this.#bytesMax * PASSING_SHARE) return;
+      if (oldest === page || this.#passingBytes <= this.#bytesMax() * PASSING_SHARE) return;
       this.#forgetPassing(oldest);
     }
   }

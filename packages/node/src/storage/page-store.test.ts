@@ -52,7 +52,7 @@ test("a checkpoint can be read again, whatever the size of the cache", () =>
   inFolder(async (directory) => {
     const chunks = ["head", ...pages("a", 50), { tail: true }];
     const content = chunks.map(contentOf);
-    const storage = await open(directory, { cacheBytes: 10_000 });
+    const storage = await open(directory, { cacheBytes: () => 10_000 });
     await storage.write(STATE);
     expect(storage.checkpoint).toBe(null);
     await storage.save({ applied: 2, chunks });
@@ -62,7 +62,7 @@ test("a checkpoint can be read again, whatever the size of the cache", () =>
     const copy = crashed(directory, "copy");
     await storage.close();
     for (const of of [directory, copy]) {
-      const again = await open(of, { cacheBytes: 10_000 });
+      const again = await open(of, { cacheBytes: () => 10_000 });
       expect(again.checkpoint?.applied).toBe(3);
       expect(again.checkpoint?.chunks.map(contentOf)).toEqual([...content, contentOf(page("b"))]);
       expect(again.durable).toStrictEqual(STATE);
@@ -132,7 +132,7 @@ test("other work runs while pages are encoded, however few bytes they have", () 
 test("written pages take only a part of the cache, and those that are read all of it", () =>
   inFolder(async (directory) => {
     const chunks = pages("a", 100);
-    const storage = await open(directory, { cacheBytes: 400_000 });
+    const storage = await open(directory, { cacheBytes: () => 400_000 });
     await storage.write(STATE);
     await storage.storeChunks(chunks);
     expect(chunks.filter(isInMemory)).toHaveLength(13);
@@ -149,7 +149,7 @@ test.each([
     const leaves = Array.from({ length: 30 }, (_, at): Leaf<Plain, number> =>
       leafOf(BY_NUMBER, [[2 * at], [2 * at + 1]]),
     );
-    const storage = await open(directory, { cacheBytes: 31 * 1024 ** 2 });
+    const storage = await open(directory, { cacheBytes: () => 31 * 1024 ** 2 });
     await storage.write(STATE);
     await storage.storeChunks(leaves);
     const before = leaves.filter(isInMemory).length;
@@ -259,7 +259,7 @@ test("a write does not wait until all unused pages are removed, and removes some
   const held = new Promise<void>((resolve) => (release = resolve));
   const store = new PageStore({
     directory: "none",
-    cacheBytes: 0,
+    cacheBytes: () => 0,
     nextId: () => (id += 1),
     read: () => null,
     commit: async (operations) => {
@@ -322,7 +322,7 @@ const collectGarbage = runInNewContext("gc") as () => void;
 
 test("a page is removed when nothing refers to it any more, not before", () =>
   inFolder(async (directory) => {
-    const storage = await open(directory, { cacheBytes: 0 });
+    const storage = await open(directory, { cacheBytes: () => 0 });
     await storage.write(STATE);
     let reader: readonly Plain[] = [...pages("a", 100), { sessions: 1 }];
     const content = structuredClone(reader.map(contentOf));

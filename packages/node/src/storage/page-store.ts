@@ -26,7 +26,7 @@ import type { ChunksAndPages } from "./unused-records.ts";
 
 export type PageStoreOptions = {
   readonly directory: string;
-  readonly cacheBytes: number;
+  readonly cacheBytes: () => number;
   /** A number that no record has had. */
   readonly nextId: () => number;
   readonly read: (key: Buffer) => Buffer | null;

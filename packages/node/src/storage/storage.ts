@@ -29,7 +29,7 @@ export type StorageOptions<D> = {
   readonly identity: { readonly clusterId: string; readonly memberId: string };
   readonly layout: Layout<D>;
   /** The maximal memory for stored pages, in bytes. */
-  readonly cacheBytes?: number;
+  readonly cacheBytes?: () => number;
   /** False omits every flush, so that a crash of the machine loses and damages data: for tests that must notice that. */
   readonly sync: boolean;
   /** Called when a damaged page is read, whatever its reader does with the error. The node has to stop then. */
@@ -124,7 +124,7 @@ export async function openHeld<D>(options: StorageOptions<D>, release: () => Pro
 }
 
 async function start<D>(
-  { directory, identity, layout, sync, cacheBytes = CACHE_BYTES, onCorrupt, onLost }: StorageOptions<D>,
+  { directory, identity, layout, sync, cacheBytes = () => CACHE_BYTES, onCorrupt, onLost }: StorageOptions<D>,
   contents: Contents | null,
   database: Records,
   release: () => Promise<void>,

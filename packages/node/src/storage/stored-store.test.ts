@@ -35,7 +35,7 @@ test(`a store gives the same answers while its pages are written, dropped and re
   inFolder(async (directory) => {
     const random = randomFrom(SEED);
     // Less than the pages need.
-    const options = { cacheBytes: 200_000, sync: false };
+    const options = { cacheBytes: () => 200_000, sync: false };
     const storage = await open(directory, options);
     await storage.write(STATE);
     // They must not share pages, since all pages of a saved store are on the disk.

@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { range } from "./index.ts";
-import { KEPT_BYTES_MAX, KeptReads } from "./kept-reads.ts";
+import { KEPT_BYTES_MAX, KEPT_BYTES_MIN, KeptReads } from "./kept-reads.ts";
 import { deleteAll, draftOf, keyOf, putKey } from "./keys.ts";
 import { workOut } from "./long-commands.ts";
 import { byKey } from "./orders.ts";
@@ -42,7 +42,7 @@ test.each([
   ],
 ])("a command that reads too much makes its changes without an answer: %s", (_, command, changes) => {
   const read = [...workOut(state, command)].reduce((sum: number, kept) => sum + (kept ?? 0), 0);
-  expect(read).toBeLessThan(KEPT_BYTES_MAX + 2 * value.length);
+  expect(read).toBeLessThan(KEPT_BYTES_MAX + 3 * value.length);
   const [dropped, expected] = [run(state, command), run(state, changes).state];
   expect(dropped.results.map((result) => (result.ok ? null : result.error))).toEqual(["answerTooLong"]);
   expect(dropped.results[0]?.revision).toBe(expected.revision);
@@ -58,6 +58,13 @@ test.each([
   ["no key that passes the filter", [get("k", "l", { minModRevision: 1_000 })]],
 ])("a short answer is never dropped, however much is read for it: %s", (_, reads) => {
   expect(errorOf(state, txn([...reads, write]))).toBeNull();
+});
+
+test("nor is it dropped for a key beyond its limit that is larger than all that may be kept", () => {
+  const kept = new KeptReads(KEPT_BYTES_MIN);
+  expect(value.length).toBeGreaterThan(KEPT_BYTES_MIN);
+  const result = whole(kept.range(draftOf(state), get("k", "l", { limit: 1 }), new Pace()));
+  expect(result).toMatchObject({ kvs: [{ key: "k100" }], more: true });
 });
 
 test("values that are only needed for the order are not all in memory at once", () => {

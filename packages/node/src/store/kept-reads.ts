@@ -16,14 +16,11 @@ import type { Pace, Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import type { KeyValue, RangeOp, RangeResult } from "./types.ts";
 
-/**
- * The limit if no client waits for the answer here. It is much more than the largest value, since a read keeps one key beyond its
- * limit, and an answer that is dropped must be certain to be too long for a session.
- */
-export const KEPT_BYTES_MIN: number = 32 * 1024 * 1024;
+/** The limit if no client waits for the answer here. An answer that is dropped must be certain to be too long for a session. */
+export const KEPT_BYTES_MIN: number = 1024 * 1024;
 
 /** More than commands are judged by, since that is an estimate. */
-export const KEPT_BYTES_MAX: number = Math.max(KEPT_BYTES_MIN, 1.25 * memoryShares().answerBytes);
+export const KEPT_BYTES_MAX: number = Math.max(32 * 1024 * 1024, 1.25 * memoryShares().answerBytes);
 
 export class KeptReads {
   readonly #sortedBytesMax: number;
@@ -53,12 +50,14 @@ export class KeptReads {
    *   too long if it is given up.
    */
   *within<T>(read: Slices<T>, kvsOf: (result: T) => readonly KeyValue[], keepsAll = true): Slices<T | null> {
-    let kept = 0;
+    let [kept, largest] = [0, 0];
     while (!this.isOver) {
       const slice = read.next();
       if (slice.done === true) return this.takes(kvsOf(slice.value)) ? slice.value : null;
       kept += slice.value ?? 0;
-      if (keepsAll && kept > this.#bytesLeft) this.#bytesLeft -= kept;
+      // The one key that is not in the result may have any size, but is part of a single slice.
+      largest = Math.max(largest, slice.value ?? 0);
+      if (keepsAll && kept - largest > this.#bytesLeft) this.#bytesLeft -= kept;
       if (!keepsAll && kept > Math.max(this.#bytesLeft, this.#sortedBytesMax)) return null;
       yield slice.value;
     }

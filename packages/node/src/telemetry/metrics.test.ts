@@ -33,6 +33,7 @@ const source = {
   store: () => ({ keys: 4, revision: 9, compacted: 2 }),
   peers: () => [],
   watches: () => ({ streams: 1, watchers: 3, slow: 2 }),
+  limitsRatio: () => 1,
 };
 
 function metrics(detail: "basic" | "extensive" = "basic"): Metrics {
@@ -93,6 +94,7 @@ test("peers' counts are current, and not added up at each scrape", async () => {
     store: () => ({ keys: 0, revision: 1, compacted: 0 }),
     peers: () => peers,
     watches: () => ({ streams: 0, watchers: 0, slow: 0 }),
+    limitsRatio: () => 1,
   });
   const names = ["etcd_network_peer", "etcd_network_known", "etcd_network_active", "quorate_peer"];
   const expected = [

@@ -39,6 +39,8 @@ type MetricsSource = {
   readonly store: () => StoreFigures;
   readonly peers: () => readonly PeerFigures[];
   readonly watches: () => WatchFigures;
+  /** See `RunningNode`. */
+  readonly limitsRatio: () => number;
 };
 
 /** The events of a running member. */
@@ -183,7 +185,7 @@ function memberMetrics(registry: Registry): MemberMetrics {
 
 function watchStatus(
   registry: Registry,
-  { memberId, status, store, pending, lastIndex, watches }: MetricsSource,
+  { memberId, status, store, pending, lastIndex, watches, limitsRatio }: MetricsSource,
 ): void {
   const figures: readonly (readonly [string, string, (status: MemberStatus) => number])[] = [
     ["etcd_server_has_leader", "Whether this member knows a leader.", ({ leader }) => Number(leader !== null)],
@@ -203,6 +205,7 @@ function watchStatus(
     pending,
   );
   looked(registry, "quorate_last_index", "The last entry of this member's log.", lastIndex);
+  looked(registry, "quorate_memory_limits_ratio", "Below 1 while clients or the index take much memory.", limitsRatio);
   const watchFigures: readonly (readonly [string, string, (of: WatchFigures) => number])[] = [
     ["etcd_debugging_mvcc_watch_stream_total", "Streams of watches.", ({ streams }) => streams],
     ["etcd_debugging_mvcc_watcher_total", "Watchers.", ({ watchers }) => watchers],

@@ -7,6 +7,7 @@ import type { MemoryShares } from "../../memory.ts";
 import type { Runnable } from "../../protocols/index.ts";
 import { chunksIn } from "../../protocols/runnable.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
+import { SpareMemory } from "../../spare-memory.ts";
 import { ReplicatedStore } from "../replication.ts";
 import type { ReplicationListener } from "../replication-listener.ts";
 import { FakeLines } from "./lines.ts";
@@ -27,6 +28,7 @@ type Host<S extends Signature> = (store: ReplicatedStore<S>, self: NodeId, clock
 
 export class Trio<S extends Signature> {
   readonly members: readonly ReplicatedStore<S>[];
+  readonly spares: readonly SpareMemory[];
   /** It applies one command for each call of `applyOne`. */
   slow: ReplicatedStore<S> | null = null;
   /** All messages and questions to and from it are lost. */
@@ -50,6 +52,7 @@ export class Trio<S extends Signature> {
   constructor(runnable: Runnable<S>, { logBytes, requestTimeoutMs, shares }: Limits, host?: Host<S>) {
     const listeners: ReplicationListener[] = [];
     const common = { ...memoryShares(), ...shares };
+    this.spares = voters.map(() => new SpareMemory(common.callBytes));
     this.members = voters.map((self, at) => {
       const setup = { ...alone, self, voters, bytesPerMessageMax: 100_000 };
       const count = (more: number): void => void (this.#backlogs[at] = (this.#backlogs[at] ?? 0) + more);
@@ -81,6 +84,7 @@ export class Trio<S extends Signature> {
           this.#reached(self, to)?.takeForwarded(commands) ?? Promise.resolve({ type: "unsent" }),
         compaction: { commands: Infinity, bytes: logBytes, kept: 0.05, changedBytes: Infinity },
         commonShares: () => common,
+        spare: this.spares[at] as SpareMemory,
         requestTimeoutMs,
         clock: this.clock,
         random: () => at / voters.length,

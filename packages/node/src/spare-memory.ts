@@ -1,0 +1,30 @@
+/**
+ * Open calls, watchers, the index and the answers of sessions stay in the heap for as long as clients like. While they take much of
+ * it, the limits for all that passes fall by the same part: requests, answers, the log, unsaved pages and the cache.
+ */
+
+import { LEAST_PART, memoryShares } from "./memory.ts";
+
+/** The other limits have room for this part of the crowd's. */
+const USUAL_PART = 1 / 4;
+
+export class SpareMemory {
+  readonly #crowdBytesMax: number;
+  readonly #lasting = { crowd: 0, state: 0 };
+
+  /** @param crowdBytesMax the limit for open calls and watchers */
+  constructor(crowdBytesMax: number = memoryShares().callBytes) {
+    this.#crowdBytesMax = crowdBytesMax;
+  }
+
+  /** Notes the present memory of the open calls and watchers, or of the index and the sessions. */
+  note(kind: "crowd" | "state", bytes: number): void {
+    this.#lasting[kind] = bytes;
+  }
+
+  /** What is left of a limit now. */
+  of(limitBytes: number): number {
+    const excess = (this.#lasting.crowd + this.#lasting.state) / this.#crowdBytesMax - USUAL_PART;
+    return excess > 0 ? limitBytes * Math.max(LEAST_PART, 1 - excess) : limitBytes;
+  }
+}
