@@ -37,6 +37,7 @@ import { endAll, SLOW_FLUSH_MS } from "./shutdown.ts";
 import { BootstrapError, newIdentity, ServedBeforeError } from "./server/bootstrap.ts";
 import type { AskCluster } from "./server/bootstrap.ts";
 import { commonShares } from "./server/common-shares.ts";
+import { heapFullMs } from "./server/heap.ts";
 import { SpareMemory } from "./spare-memory.ts";
 import { firstVotersOf, readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
@@ -133,8 +134,8 @@ async function start<S extends Signature>(
   const corrupted = new Promise<Error>((resolve) => {
     onCorrupt = resolve;
   });
-  const spare = new SpareMemory();
-  const { cacheBytes } = memoryShares();
+  const { cacheBytes, callBytes } = memoryShares();
+  const spare = new SpareMemory(callBytes, () => heapFullMs() > 0);
   const storage = await openStorage({
     directory: options.dataDir,
     identity: { clusterId: identity.clusterId, memberId: identity.memberId },

@@ -1,6 +1,6 @@
 /**
- * Open calls, watchers, the index and the answers of sessions stay in the heap for as long as clients like. While they take much of
- * it, the limits for all that passes fall by the same part: requests, answers, the log, unsaved pages and the cache.
+ * Open calls, watchers, leases, the index and the answers of sessions stay in the heap for as long as clients like. While they take much
+ * of it, the limits for all that passes fall by the same part: requests, answers, the log, unsaved pages and the cache.
  */
 
 import { LEAST_PART, memoryShares } from "./memory.ts";
@@ -9,15 +9,18 @@ import { LEAST_PART, memoryShares } from "./memory.ts";
 const USUAL_PART = 1 / 4;
 
 export class SpareMemory {
+  /** Whether the heap is nearly full. Lower limits free no memory at once: what has begun before them has to end first. */
+  readonly isUsedUp: () => boolean;
   readonly #crowdBytesMax: number;
   readonly #lasting = { crowd: 0, state: 0 };
 
   /** @param crowdBytesMax the limit for open calls and watchers */
-  constructor(crowdBytesMax: number = memoryShares().callBytes) {
+  constructor(crowdBytesMax: number = memoryShares().callBytes, isUsedUp: () => boolean = () => false) {
+    this.isUsedUp = isUsedUp;
     this.#crowdBytesMax = crowdBytesMax;
   }
 
-  /** Notes the present memory of the open calls and watchers, or of the index and the sessions. */
+  /** Notes the present memory of the open calls and watchers, or of the leases, the index and the sessions. */
   note(kind: "crowd" | "state", bytes: number): void {
     this.#lasting[kind] = bytes;
   }

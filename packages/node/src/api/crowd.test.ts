@@ -2,15 +2,16 @@
 
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Backend } from "../server/backend.ts";
+import { SpareMemory } from "../spare-memory.ts";
 import { ApiClient } from "./testing/client.ts";
 import { serve } from "./testing/serve.ts";
 
 const key = Buffer.from("k");
 const endOf = (call: Promise<unknown>): Promise<string> => call.then(() => "ok", String);
 
-async function started() {
+async function started(isHeapFull = () => false) {
   const limits = { callBytes: 400_000, watcherBytes: 1_000_000, longRequestBytes: 200_000, answerBytes: 200_000 };
-  const served = await serve(limits);
+  const served = await serve({ ...limits, spare: new SpareMemory(limits.callBytes, isHeapFull) });
   const client = new ApiClient(served.address);
   onTestFinished(async () => {
     client.close();
@@ -34,6 +35,17 @@ test("watchers count with the calls, and leave room for other methods", async ()
   expect(await endOf(client.call("KV", "Put", { key }))).toBe("ok");
   stream.cancel();
   await expect.poll(async () => (await watch(1)).count).toBe(1);
+});
+
+test("while the heap is nearly full, a crowd does not grow, and other methods go on", async () => {
+  let isFull = true;
+  const { client, watch } = await started(() => isFull);
+  expect((await watch(20)).count).toBe(4);
+  isFull = false;
+  expect((await watch(20)).count).toBe(20);
+  isFull = true;
+  expect((await watch(1)).count).toBe(0);
+  expect(await endOf(client.call("KV", "DeleteRange", { key }))).toBe("ok");
 });
 
 test.each([

@@ -45,7 +45,7 @@ function applier(
     tidy: (state) => (state.includes(0) ? state.toSpliced(state.indexOf(0), 1) : null),
     isAwaited: () => false,
     pilesUp: () => false,
-    logBytes: Infinity,
+    logBytes: () => Infinity,
     isStarting: () => false,
     hasToWait: () => false,
     relieve: () => null,

@@ -31,7 +31,7 @@ export type ApplierOptions<M extends MachineSignature> = {
   /** Whether a command has left more of this work before the earlier was done. */
   readonly pilesUp: (before: M["state"], after: M["state"]) => boolean;
   /** The size at which the log is usually cut: see `TidyDebt`. */
-  readonly logBytes: number;
+  readonly logBytes: () => number;
   /** Whether the commands are those that a start has found. They owe this work no time, since they don't make the log longer. */
   readonly isStarting: () => boolean;
   /** Whether a delivered value has to wait, as when too much of this work is left. If that ends for another reason, call `run`. */

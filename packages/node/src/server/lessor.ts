@@ -41,6 +41,9 @@ const GRACE_MS_MAX = 5_000;
 /** After this time without an effect, a leader repeats its claim to be the lessor. */
 const CLAIM_MS = 1_000;
 
+/** About the memory in which a leader notes when a lease ends. */
+export const LEASE_BYTES = 110;
+
 type Watch = {
   readonly term: number;
   /** When each lease ends, by `clock`. */

@@ -51,6 +51,7 @@ import { addsOrRemoves, CommittedMembers } from "./committed-members.ts";
 import { HeldTimers } from "./held-timers.ts";
 import { Inbox } from "./inbox.ts";
 import { IndexGauge } from "./index-gauge.ts";
+import { LEASE_BYTES } from "./lessor.ts";
 import { machine, otherThanPut } from "./logged-commands.ts";
 import type { AddressedStore } from "./logged-commands.ts";
 import { addressesIn } from "./logged-members.ts";
@@ -200,7 +201,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       },
       isAwaited: () => this.#proposals.size > 0,
       pilesUp: (before, after) => pilesUp(before.machine, after.machine),
-      logBytes: options.compaction.bytes,
+      logBytes: () => options.compaction.bytes,
       isStarting: () => this.#onReady !== null,
       hasToWait: ({ machine: store }, delivered) => {
         const next = isSwept(store) && this.#holds === 0 ? null : otherThanPut(delivered);
@@ -659,7 +660,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const hasNews = this.store !== this.#told;
     this.#told = this.store;
     const indexBytes = this.#index.bytesIn(this.store, this.#shares().indexBytes);
-    this.#spare.note("state", indexBytes + this.#applier.replica.state.bytes);
+    // Leases count at every member, since a new leader needs that memory at once.
+    this.#spare.note("state", indexBytes + this.store.leases.count * LEASE_BYTES + this.#applier.replica.state.bytes);
     this.#saveIfDue();
     this.#inbox.release();
     // The last entries may be the protocol's own, which never count as applied.

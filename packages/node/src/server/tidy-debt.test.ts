@@ -49,7 +49,7 @@ function busy({ firstMs = 0, leftMs = 0 }, options: Partial<ApplierOptions<Untid
       return state - 1;
     },
     pilesUp: (earlier, later) => earlier > 0 && later > earlier,
-    logBytes: Infinity,
+    logBytes: () => Infinity,
     isStarting: () => false,
     isAwaited: () => true,
     hasToWait: () => false,
@@ -79,7 +79,7 @@ test("commands that leave three times their own work let it end, and the next on
 });
 
 test("work that never ends makes neither turns nor the pauses of commands long", async () => {
-  const { subject, seen } = busy({ leftMs: 100 }, { logBytes: COMMAND.length });
+  const { subject, seen } = busy({ leftMs: 100 }, { logBytes: () => COMMAND.length });
   while (subject.isBehind) await turn();
   expect(seen).toMatchObject({ longestSlice: 16, longestPause: 32 });
 });
@@ -88,7 +88,7 @@ test.for([
   [1, 4],
   [5_000, 32],
 ] as const)("however late the work is, commands of %i ms owe it %i", ([ms, owedMs]) => {
-  const debt = new TidyDebt(Infinity);
+  const debt = new TidyDebt(() => Infinity);
   debt.onCommand(0, true);
   debt.onSlice(60_000);
   debt.pay(debt.owedMs);
@@ -96,11 +96,23 @@ test.for([
   expect(debt.owedMs).toBe(owedMs);
 });
 
+test("the work is late sooner once the log's limit has fallen", () => {
+  let logBytes = 1_000;
+  const debt = new TidyDebt(() => logBytes);
+  const owed = [1_000, 125].map((limit) => {
+    logBytes = limit;
+    debt.onCommand(100, false);
+    debt.onSlice(1_000);
+    return debt.owedMs;
+  });
+  expect(owed).toEqual([0, 32]);
+});
+
 const endless = { firstMs: 1_000_000 };
 
 test.for([
   ["beside one long piece of work", endless, {}, 1.25],
-  ["once they have filled the log", endless, { logBytes: COMMAND.length }, 4.6],
+  ["once they have filled the log", endless, { logBytes: () => COMMAND.length }, 4.6],
   ["at a start", { leftMs: 3 }, { isStarting: () => true }, 1.25],
   ["while the disk holds the work up", { leftMs: 3 }, { relieve: () => new Promise<void>(() => undefined) }, 1],
 ] as const)("how many times as long commands take %s", async ([, work, options, times]) => {

@@ -12,7 +12,7 @@ const TIMES_MAX = 4;
 const OWED_MS_MAX = 32;
 
 export class TidyDebt {
-  readonly #logBytes: number;
+  readonly #logBytes: () => number;
   /** The size of the commands since no work was left. */
   #bytes = 0;
   /** Their time since the work is late; null if it is not. */
@@ -20,7 +20,7 @@ export class TidyDebt {
   #owedMs = 0;
 
   /** @param logBytes the size at which the log is usually cut */
-  constructor(logBytes: number) {
+  constructor(logBytes: () => number) {
     this.#logBytes = logBytes;
   }
 
@@ -32,7 +32,7 @@ export class TidyDebt {
   /** The work is late once a command piles more of it up, or the commands would fill the log. */
   onCommand(bytes: number, pilesUp: boolean): void {
     this.#bytes += bytes;
-    if (pilesUp || this.#bytes > this.#logBytes) this.#lateMs ??= 0;
+    if (pilesUp || this.#bytes > this.#logBytes()) this.#lateMs ??= 0;
   }
 
   /** Commands have had this time. */

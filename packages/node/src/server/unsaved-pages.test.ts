@@ -76,7 +76,7 @@ async function savesUnder({ keys, value, together }: Load): Promise<readonly num
     workOut: () => null,
     tidy: () => null,
     pilesUp: () => false,
-    logBytes: Infinity,
+    logBytes: () => Infinity,
     isStarting: () => false,
     isAwaited: () => true,
     hasToWait: () => false,

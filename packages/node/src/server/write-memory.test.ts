@@ -140,6 +140,22 @@ test("the index and the answers of sessions lower the limits of every member", a
   expect(areLowered()).toEqual([true, true, true]);
 });
 
+test("so do many leases, until they have ended", async () => {
+  const trio = new Trio(raftRunnable, {
+    logBytes: Infinity,
+    requestTimeoutMs: 1_000_000,
+    shares: { callBytes: 4_000 },
+  });
+  onTestFinished(() => trio.stop());
+  const [leader] = await trio.led();
+  const ids = Array.from({ length: 12 }, (_, at) => `${at + 1}`);
+  const areLowered = () => trio.spares.map((spare) => spare.of(1) < 1);
+  await Promise.all([...ids.map((id) => leader.propose({ type: "leaseGrant", id, ttl: 60 })), trio.pass(500)]);
+  expect(areLowered()).toEqual([true, true, true]);
+  await Promise.all([...ids.map((id) => leader.propose({ type: "leaseRevoke", id })), trio.pass(500)]);
+  expect(areLowered()).toEqual([false, false, false]);
+});
+
 const names = Array.from({ length: Math.ceil(KEPT_BYTES_MIN / VALUE.length) + 1 }, (_, at) => `k${at}`);
 
 test.each([
