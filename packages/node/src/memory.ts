@@ -136,6 +136,8 @@ export type MemoryShares = {
   readonly pendingBytes: number;
   /** The size of the unapplied commands in a leader's log from which on it lets further ones wait. */
   readonly unappliedBytes: number;
+  /** The size of the commands that all other members together send to a leader before it has answered. */
+  readonly forwardedBytes: number;
   /** The maximal memory of all open calls and watchers, without their long requests and answers. */
   readonly callBytes: number;
   /** The size of the data that wait for clients from which on little more is queued. They are outside the heap. */
@@ -171,6 +173,7 @@ export function memoryShares(heapBytes: number = usableHeapBytes()): MemoryShare
     catchUpBytes: heapBytes / 8,
     pendingBytes: free / 3,
     unappliedBytes: free / 16,
+    forwardedBytes: free / 8,
     callBytes: free / 2,
     unreadBytes: heapBytes / 4,
   };

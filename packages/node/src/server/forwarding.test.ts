@@ -125,7 +125,7 @@ class World {
       pendingMax: 100,
       pendingBytesMax: () => 1_000_000,
       lotBytes: 40,
-      unansweredBytesMax: 60,
+      unansweredBytesMax: () => 60,
       verdictMs: 50,
       linearize: () => Promise.resolve(),
       admits: () => true,

@@ -156,7 +156,11 @@ test.each([
 test.each(["with", "after"])(
   "a follower refuses a late command that came %s those it could still send",
   async (when) => {
-    const { rig, ends, propose } = started({ unansweredBytesMax: 100, lotBytes: 100, pendingBytesMax: () => 1_000 });
+    const { rig, ends, propose } = started({
+      unansweredBytesMax: () => 100,
+      lotBytes: 100,
+      pendingBytesMax: () => 1_000,
+    });
     propose(long("a"));
     if (when === "after") rig.proposals.gather(false);
     propose("late");

@@ -31,7 +31,7 @@ export type ProposalsOptions<C extends Plain> = ForwardedLotsOptions<C> & {
   /** Commands wait while the log has this many unapplied bytes, since each member needs memory for those. Default: no limit. */
   readonly unappliedBytesMax?: () => number;
   /** The approximate size of commands that a leader may have been sent without having answered. The others wait here. */
-  readonly unansweredBytesMax: number;
+  readonly unansweredBytesMax: () => number;
   /** The time before refused commands are handed over again. */
   readonly retryMs: number;
   /** See `TakenLots`. */

@@ -284,7 +284,7 @@ export class Proposals<C extends Plain, R> {
       this.#endRetry();
     }
     const unanswered = this.#unanswered;
-    const hasRoom = (): boolean => unanswered.bytes < this.#options.unansweredBytesMax;
+    const hasRoom = (): boolean => unanswered.bytes < this.#options.unansweredBytesMax();
     // Each new command causes a turn. The queue can be long, so it is not looked through, nor sent, in each of them.
     if (!hasRoom()) this.#isHeld = true;
     if (this.#cancelRetry !== null || !hasRoom()) return;

@@ -72,7 +72,7 @@ import { WriteRoom } from "./write-room.ts";
 /** The maximum size of commands that are sent to the leader, or handed to the protocol, at once. */
 const LOT_BYTES = 2 * 1024 * 1024;
 
-/** A leader may have little memory, and has to hold this much for each of the other members. */
+/** So much may be sent to a leader before it has answered. More would only wait in its memory. */
 const UNANSWERED_BYTES = 4 * LOT_BYTES;
 
 /** A protocol writes hardly any entries of its own in a row. */
@@ -138,7 +138,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       pendingBytesMax: (bytes) => this.#room.pendingBytesMax(bytes),
       unappliedBytesMax: () => this.#spare.of(shares().unappliedBytes),
       lotBytes: LOT_BYTES,
-      unansweredBytesMax: UNANSWERED_BYTES,
+      unansweredBytesMax: () => Math.min(UNANSWERED_BYTES, shares().forwardedBytes / this.#othersCount),
       verdictMs: setup.electionMs / 2,
       forward: options.forward,
       leader: () => this.#knownLeader(),
@@ -514,6 +514,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   /** Null if the disk hangs, since another member may lead by now. */
   #knownLeader(): NodeId | null {
     return this.#shell.isHung ? null : this.#view.leader;
+  }
+
+  get #othersCount(): number {
+    return Math.max(1, this.#view.voters.length + this.#view.learners.length - 1);
   }
 
   /** Whether this member gives commands to the protocol itself. */

@@ -1,6 +1,6 @@
 /** The commands of all members, the log and the results of writes have limits together, with each protocol. */
 
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { MemoryShares } from "../memory.ts";
 import { protocols } from "../protocols/index.ts";
 import { raftRunnable } from "../protocols/raft.ts";
@@ -83,6 +83,18 @@ for (const protocol of protocols.values()) {
         // One is applied, and ten are a quarter of the limit.
         expect(count("tooManyRequests")).toBe(9);
         expect(trio.unappliedAt(leader)).toBeLessThanOrEqual(3);
+      });
+
+      test.skipIf(runnable.acceptsAnywhere)("the others divide what a leader may hold of their commands", async () => {
+        const { trio, leader, write } = await started({ forwardedBytes: 10 * VALUE.length });
+        const taken = vi.spyOn(leader, "takeForwarded");
+        trio.slow = leader;
+        for (let times = 0; times < 15; times++) {
+          for (const member of trio.members) if (member !== leader) void write(member);
+          await trio.pass(50);
+        }
+        // One more is applied at once.
+        expect(taken.mock.calls.flatMap(([commands]) => commands)).toHaveLength(10 + 1);
       });
 
       test.skipIf(runnable.acceptsAnywhere)("a transaction is judged again after the writes before it", async () => {

@@ -35,7 +35,7 @@ export class Rig {
       pendingMax,
       pendingBytesMax: () => 10 * lotBytes,
       lotBytes,
-      unansweredBytesMax: 6_000,
+      unansweredBytesMax: () => 6_000,
       retryMs: 10,
       verdictMs: 100,
       forward: (to, commands) => {
