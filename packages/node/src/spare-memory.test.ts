@@ -17,6 +17,10 @@ test.each([
   expect(spare.of(800)).toBe(left);
 });
 
+test("the limits are lowest while the heap is nearly full, whatever has filled it", () => {
+  expect(new SpareMemory(1_000, () => true).of(800)).toBe(100);
+});
+
 test("the limits of the log and of unsaved pages fall with a crowd, and rise when it has left", () => {
   const spare = new SpareMemory(1_000);
   const limits = new LogLimits(10, spare);

@@ -27,6 +27,8 @@ export class SpareMemory {
 
   /** What is left of a limit now. */
   of(limitBytes: number): number {
+    // The sizes are estimates, and not all that takes memory is counted.
+    if (this.isUsedUp()) return limitBytes * LEAST_PART;
     const excess = (this.#lasting.crowd + this.#lasting.state) / this.#crowdBytesMax - USUAL_PART;
     return excess > 0 ? limitBytes * Math.max(LEAST_PART, 1 - excess) : limitBytes;
   }

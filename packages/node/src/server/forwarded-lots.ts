@@ -2,6 +2,7 @@
 
 import { sizeOf } from "@quorate/core";
 import type { Plain } from "@quorate/core";
+import { LONG_REQUEST_BYTES } from "../memory.ts";
 import type { Clock } from "../shell/clock.ts";
 import { fitting } from "./lots.ts";
 import type { Size } from "./lots.ts";
@@ -16,6 +17,8 @@ export type ForwardedLotsOptions<C extends Plain> = {
   readonly timeoutMs: number;
   /** The approximate size of commands sent to the leader at once, so that a message does not become too long. */
   readonly lotBytes: number;
+  /** While so much of them waits, lots of long commands are refused. By default any size may wait. */
+  readonly waitingBytesMax?: () => number;
   /** Asked at the last moment before a command goes to the protocol here. By default all may. */
   readonly mayLog?: (command: C) => boolean;
   /** Also asked then: whether the command would hold up all others, with the store as it is now. By default none would. */
@@ -50,9 +53,15 @@ export class ForwardedLots<C extends Plain> {
       aheadMax = Math.min(aheadMax, (bytesAheadMax?.(addressed.command) ?? Infinity) - bytes);
       bytes += sizeOf(addressed);
     }
+    if (bytes >= lot.commands.length * LONG_REQUEST_BYTES && this.#isFull)
+      return lot.answer({ type: "refused", reason: OVERLOADED });
     // A sender of an earlier version may have put too much before a command, and a lot can't be divided.
     const size = { bytes, count: lot.commands.length, aheadMax: Math.max(0, aheadMax) };
     this.#waiting.push({ lot, arrivedAt: clock.now(), ...size });
+  }
+
+  get #isFull(): boolean {
+    return this.#waiting.reduce((sum, { bytes }) => sum + bytes, 0) >= (this.#options.waitingBytesMax?.() ?? Infinity);
   }
 
   /** The first lots that fit behind `ahead` unapplied bytes, and their size. */

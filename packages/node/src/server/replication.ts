@@ -139,6 +139,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       unappliedBytesMax: () => this.#spare.of(shares().unappliedBytes),
       lotBytes: LOT_BYTES,
       unansweredBytesMax: () => Math.min(UNANSWERED_BYTES, shares().forwardedBytes / this.#othersCount),
+      // Senders exceed their part by up to a lot, and know nothing of this member's spare memory.
+      waitingBytesMax: () => this.#spare.of(2 * shares().forwardedBytes),
       verdictMs: setup.electionMs / 2,
       forward: options.forward,
       leader: () => this.#knownLeader(),

@@ -97,6 +97,23 @@ for (const protocol of protocols.values()) {
         expect(taken.mock.calls.flatMap(([commands]) => commands)).toHaveLength(10 + 1);
       });
 
+      test.skipIf(runnable.acceptsAnywhere)(
+        "a leader with a crowd holds fewer long ones, and all short ones",
+        async () => {
+          const { trio, leader, follower, write, count } = await started({ forwardedBytes: 20 * VALUE.length });
+          trio.spares[trio.members.indexOf(leader)]?.note("crowd", Infinity);
+          let flush = (): void => undefined;
+          trio.flushes.set(leader, new Promise((resolve) => (flush = resolve)));
+          for (const command of [put("a", "1"), ...Array(8).fill(long), put("b", "1")]) {
+            void write(follower, command);
+            await trio.pass(20);
+          }
+          flush();
+          await trio.pass(500);
+          expect([count("ok"), count("tooManyRequests")]).toEqual([2 + 5, 3]);
+        },
+      );
+
       test.skipIf(runnable.acceptsAnywhere)("a transaction is judged again after the writes before it", async () => {
         const { trio, leader, follower, ends, write } = await started({});
         const compare = Array.from({ length: 10_000 }, () => ifVersion("k", 1, "l"));
