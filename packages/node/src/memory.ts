@@ -130,6 +130,8 @@ export type MemoryShares = {
   readonly watcherBytes: number;
   /** The maximal size of the answers that are kept for sessions, unless a flag says otherwise. */
   readonly sessionBytes: number;
+  /** The maximal memory in which a leader notes when leases end. */
+  readonly leaseBytes: number;
   /** The maximal size of the commands that wait until the member has caught up. */
   readonly catchUpBytes: number;
   /** The maximal size of the commands that clients wait for. Their long requests have the same limit, and so have incomplete ones. */
@@ -170,6 +172,7 @@ export function memoryShares(heapBytes: number = usableHeapBytes()): MemoryShare
     answerBytes: heapBytes / 4,
     watcherBytes: heapBytes / 4,
     sessionBytes: heapBytes / 8,
+    leaseBytes: free / 3,
     catchUpBytes: heapBytes / 8,
     pendingBytes: free / 3,
     unappliedBytes: free / 16,

@@ -5,6 +5,7 @@ import type { StoreState } from "../store/index.ts";
 import type { StoreCommand, StoreResult } from "../store/types.ts";
 import { del, put } from "../store/testing/requests.ts";
 import { after, run } from "../store/testing/run.ts";
+import { LEASE_BYTES } from "./lessor.ts";
 import { SpaceAlarm } from "./quota.ts";
 import type { SpaceAlarmOptions } from "./quota.ts";
 
@@ -72,7 +73,10 @@ test.each([
   { keyBytes: 20_000, valueBytes: 0, accepted: 10, reasons: ["index"] },
   { keyBytes: 10, valueBytes: 20_000, accepted: 50, reasons: [] },
 ])("keys of $keyBytes bytes are accepted while their index has room", ({ keyBytes, valueBytes, accepted, reasons }) => {
-  const { alarm, apply, raised } = rig(1e9, { commonShares: () => ({ indexBytes: 190_000 }), memoryFullMs: () => 0 });
+  const { alarm, apply, raised } = rig(1e9, {
+    commonShares: () => ({ indexBytes: 190_000, leaseBytes: 0 }),
+    memoryFullMs: () => 0,
+  });
   let count = 0;
   for (; count < 50 && alarm.refusalOf(write) === null; count++) {
     apply(put(`${count}`.padEnd(keyBytes, "k"), "v".repeat(valueBytes)));
@@ -90,7 +94,7 @@ test("a write's own size counts for the quota, and others that are on their way 
 });
 
 test("only so many long keys are on their way at once", async () => {
-  const { alarm } = rig(1e9, { commonShares: () => ({ indexBytes: 100_000 }) });
+  const { alarm } = rig(1e9, { commonShares: () => ({ indexBytes: 100_000, leaseBytes: 0 }) });
   const done = Promise.resolve<StoreResult>({ ok: true, value: { type: "done" }, revision: 1 });
   const propose = (keyBytes: number) => alarm.whilePending(put("k".repeat(keyBytes), ""), () => done);
   const first = propose(30_000);
@@ -137,4 +141,18 @@ test("a full store raises the alarm only after its compaction", async () => {
   store = sweptOf(store);
   void alarm.refusalOf(write);
   expect(waiting).toMatchObject([{ command: raise }]);
+});
+
+test("leases are refused without an alarm while a leader would have no memory for more, and other writes go on", async () => {
+  const commonShares = () => ({ indexBytes: Infinity, leaseBytes: 2 * LEASE_BYTES });
+  const { alarm, apply, raised } = rig(1e9, { commonShares, memoryFullMs: () => 0 });
+  const grant = (id: string) => ({ type: "leaseGrant", id, ttl: 60 }) as const;
+  const inSession = { type: "sessionRequest", client: "", sequence: 1, acknowledged: 0, command: grant("3") } as const;
+  apply(grant("1"));
+  expect(alarm.refusalOf(grant("2"))).toBeNull();
+  apply(grant("2"));
+  expect([await alarm.refusalOf(grant("3")), await alarm.refusalOf(inSession)]).toEqual([refused, refused]);
+  expect([alarm.refusalOf(write), raised]).toEqual([null, []]);
+  apply({ type: "leaseRevoke", id: "1" });
+  expect(alarm.refusalOf(grant("3"))).toBeNull();
 });

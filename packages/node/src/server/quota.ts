@@ -4,6 +4,7 @@ import { memoryShares } from "../memory.ts";
 import type { MemoryShares } from "../memory.ts";
 import type { MemberEvents, PassingShortage, Shortage } from "./member-options.ts";
 import { IndexGauge } from "./index-gauge.ts";
+import { LEASE_BYTES } from "./lessor.ts";
 import { PendingBytes } from "./pending-bytes.ts";
 import { alarmsOf, isCompacting, sizeInUseOf, sizeOf } from "../store/index.ts";
 import type { StoreState } from "../store/state.ts";
@@ -44,8 +45,8 @@ const LASTING_MS = 30_000;
 
 export type SpaceAlarmOptions = {
   readonly quotaBytes: number;
-  /** The present limit for the index of the keys, by default a share of this process's memory. */
-  readonly commonShares?: () => Pick<MemoryShares, "indexBytes">;
+  /** The present limits for the index of the keys and for leases, by default shares of this process's memory. */
+  readonly commonShares?: () => Pick<MemoryShares, "indexBytes" | "leaseBytes">;
   readonly memoryFullMs: () => number;
   readonly memberId: MemberId;
   readonly store: () => StoreState;
@@ -69,8 +70,8 @@ export class SpaceAlarm {
     this.#options = options;
   }
 
-  get #indexBytesMax(): number {
-    return (this.#options.commonShares?.() ?? this.#ownShares).indexBytes;
+  get #shares(): Pick<MemoryShares, "indexBytes" | "leaseBytes"> {
+    return this.#options.commonShares?.() ?? this.#ownShares;
   }
 
   /** Whether the size of the store would raise the alarm. A member has to catch up first, since it may have missed a compaction. */
@@ -86,13 +87,13 @@ export class SpaceAlarm {
     const shortage = this.#shortageInStore(command);
     if (shortage !== null) return this.#refuse(shortage);
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
-    return fullMs === 0 ? null : Promise.resolve(this.#refuseForNow("memory"));
+    return fullMs > 0 || this.#isLeaseTooMany(command) ? Promise.resolve(this.#refuseForNow("memory")) : null;
   }
 
   /** Proposes a command by `propose`. @throws MemberError (by rejection) `tooManyRequests` if too many long keys are on their way */
   whilePending(command: ClientCommand, propose: () => Promise<StoreResult>): Promise<StoreResult> {
     const bytes = bytesIn(command, ofLongKey);
-    return bytes === 0 ? propose() : this.#pendingKeys.during(bytes, propose, this.#indexBytesMax * PENDING_SHARE);
+    return bytes === 0 ? propose() : this.#pendingKeys.during(bytes, propose, this.#shares.indexBytes * PENDING_SHARE);
   }
 
   #shortageInStore(command: ClientCommand): Shortage | null {
@@ -104,6 +105,12 @@ export class SpaceAlarm {
     return this.#isIndexFull() ? "index" : null;
   }
 
+  /** Only a leader has the memory of leases, so this member's heap may not show it. Leases end by themselves, and need no alarm. */
+  #isLeaseTooMany(command: ClientCommand): boolean {
+    const { type } = command.type === "sessionRequest" ? command.command : command;
+    return type === "leaseGrant" && this.#options.store().leases.count * LEASE_BYTES >= this.#shares.leaseBytes;
+  }
+
   #isRaised(): boolean {
     const { memberId, store } = this.#options;
     return alarmsOf(store()).some(({ member, alarm }) => member === memberId && alarm === "noSpace");
@@ -111,7 +118,7 @@ export class SpaceAlarm {
 
   /** The heap would not show it in time: a deletion needs room as well, and Node keeps the longest keys outside of the heap. */
   #isIndexFull(): boolean {
-    const [store, bytesMax] = [this.#options.store(), this.#indexBytesMax];
+    const [store, bytesMax] = [this.#options.store(), this.#shares.indexBytes];
     return this.#index.bytesIn(store, bytesMax) >= bytesMax && this.#index.measure(store) >= bytesMax;
   }
 

@@ -14,7 +14,7 @@ const SHORTAGES: { readonly [shortage in Shortage]: string } = {
 };
 
 const PASSING_SHORTAGES: { readonly [shortage in PassingShortage]: string } = {
-  memory: "Node's heap is nearly full; if that happens often, raise --max-old-space-size",
+  memory: "Node's heap is nearly full, or too small for more leases; if that happens often, raise --max-old-space-size",
   compaction: "the store is full, but a compaction is still removing old versions",
 };
 
