@@ -12,6 +12,9 @@ import type { Forwarded } from "./taken-lots.ts";
 /** The reason of an overloaded leader's refusal. Sending the commands again and again would only add to its work. */
 export const OVERLOADED = "overloaded";
 
+/** The reason if a leader has no memory for the long commands of a lot. The short ones can be sent again without them. */
+export const TOO_LONG = "tooLong";
+
 export type ForwardedLotsOptions<C extends Plain> = {
   readonly clock: Clock;
   readonly timeoutMs: number;
@@ -53,15 +56,18 @@ export class ForwardedLots<C extends Plain> {
       aheadMax = Math.min(aheadMax, (bytesAheadMax?.(addressed.command) ?? Infinity) - bytes);
       bytes += sizeOf(addressed);
     }
-    if (bytes >= lot.commands.length * LONG_REQUEST_BYTES && this.#isFull)
-      return lot.answer({ type: "refused", reason: OVERLOADED });
+    if (this.#isTooLong(lot, bytes)) return lot.answer({ type: "refused", reason: TOO_LONG });
     // A sender of an earlier version may have put too much before a command, and a lot can't be divided.
     const size = { bytes, count: lot.commands.length, aheadMax: Math.max(0, aheadMax) };
     this.#waiting.push({ lot, arrivedAt: clock.now(), ...size });
   }
 
-  get #isFull(): boolean {
-    return this.#waiting.reduce((sum, { bytes }) => sum + bytes, 0) >= (this.#options.waitingBytesMax?.() ?? Infinity);
+  #isTooLong({ commands }: Forwarded<C>, lotBytes: number): boolean {
+    if (lotBytes < commands.length * LONG_REQUEST_BYTES) return false;
+    const waitingBytes = this.#waiting.reduce((sum, { bytes }) => sum + bytes, 0);
+    if (waitingBytes < (this.#options.waitingBytesMax?.() ?? Infinity)) return false;
+    // Otherwise its sender would find nothing to leave out.
+    return commands.some(({ command }) => sizeOf(command) >= LONG_REQUEST_BYTES);
   }
 
   /** The first lots that fit behind `ahead` unapplied bytes, and their size. */

@@ -9,10 +9,11 @@
 import { sizeOf } from "@quorate/core";
 import type { NodeId, Plain } from "@quorate/core";
 import { InFlight } from "../in-flight.ts";
+import { LONG_REQUEST_BYTES } from "../memory.ts";
 import type { Addressed } from "./command-origin.ts";
 import { MemberError } from "./backend.ts";
 import { Deadlines } from "./deadlines.ts";
-import { ForwardedLots, OVERLOADED } from "./forwarded-lots.ts";
+import { ForwardedLots, OVERLOADED, TOO_LONG } from "./forwarded-lots.ts";
 import { fitting } from "./lots.ts";
 import type { Size } from "./lots.ts";
 import { OVERDUE_SHARE } from "./overload.ts";
@@ -291,9 +292,7 @@ export class Proposals<C extends Plain, R> {
     this.#cleanQueue();
     while (this.#queue.length > 0 && hasRoom()) {
       const handed = this.#handedNow();
-      // An overloaded leader refuses a mixed lot. Its upkeep is then the first in the queue, and is sent alone.
-      const firstOther = this.#queue.findIndex(({ addressed }) => !this.#options.isUpkeep(addressed.command));
-      const lot = this.#takeOwnLot(handed, 0, firstOther > 0 ? firstOther : Infinity);
+      const lot = this.#takeOwnLot(handed, 0, this.#countSentAlone());
       const bytes = lot.reduce((sum, pending) => sum + pending.bytes, 0);
       unanswered.bytes += bytes;
       void this.#forwardTo(leader, lot, handed).then(() => {
@@ -305,6 +304,14 @@ export class Proposals<C extends Plain, R> {
     this.#isHeld = this.#queue.length > 0;
   }
 
+  /** A leader refuses a mixed lot as a whole. Its upkeep, or its short commands, are then the first in the queue, and are sent alone. */
+  #countSentAlone(): number {
+    const firstOther = this.#queue.findIndex(({ addressed }) => !this.#options.isUpkeep(addressed.command));
+    if (firstOther > 0) return firstOther;
+    const firstLong = this.#queue.findIndex(({ bytes }) => bytes >= LONG_REQUEST_BYTES);
+    return firstLong > 0 ? firstLong : Infinity;
+  }
+
   async #forwardTo(leader: NodeId, lot: readonly Pending<C, R>[], handed: Handed): Promise<void> {
     const commands = lot.map(({ addressed }) => addressed);
     this.#receivers.set(handed, leader);
@@ -312,10 +319,11 @@ export class Proposals<C extends Plain, R> {
     this.#receivers.delete(handed);
     if (verdict === null) return this.#giveUpLost(lot);
     if (verdict.type === "applied") return;
-    if (verdict.type === "refused" && verdict.reason === OVERLOADED) {
-      for (const { number, command } of commands) {
-        if (!this.#options.isUpkeep(command)) this.#remove(number)?.reject(new MemberError("tooManyRequests"));
-      }
+    const reason = verdict.type === "refused" ? verdict.reason : null;
+    for (const { addressed, bytes } of lot) {
+      const isTooMuch = reason === OVERLOADED || (reason === TOO_LONG && bytes >= LONG_REQUEST_BYTES);
+      if (!isTooMuch || this.#options.isUpkeep(addressed.command)) continue;
+      this.#remove(addressed.number)?.reject(new MemberError("tooManyRequests"));
     }
     this.#handOverAgain(commands.flatMap(({ number }) => this.#pending.get(number) ?? []));
   }

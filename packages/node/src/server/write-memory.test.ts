@@ -114,6 +114,23 @@ for (const protocol of protocols.values()) {
         },
       );
 
+      test.skipIf(runnable.acceptsAnywhere)("also the short ones that are sent together with long ones", async () => {
+        const { trio, leader, follower, write, count } = await started({ forwardedBytes: 20 * VALUE.length });
+        trio.spares[trio.members.indexOf(leader)]?.note("crowd", Infinity);
+        let flush = (): void => undefined;
+        trio.flushes.set(leader, new Promise((resolve) => (flush = resolve)));
+        const short: Promise<unknown>[] = [];
+        for (let times = 0; times < 20; times++) {
+          void write(follower, long);
+          short.push(follower.propose(put("a", "1")).then(() => "ok", String));
+          await trio.pass(20);
+        }
+        flush();
+        await trio.pass(500);
+        expect(count("tooManyRequests")).toBeGreaterThan(5);
+        expect(await Promise.all(short)).toEqual(Array(20).fill("ok"));
+      });
+
       test.skipIf(runnable.acceptsAnywhere)("a transaction is judged again after the writes before it", async () => {
         const { trio, leader, follower, ends, write } = await started({});
         const compare = Array.from({ length: 10_000 }, () => ifVersion("k", 1, "l"));
