@@ -181,17 +181,15 @@ export class Member implements Backend {
       if (resultBytes > 0 && takeRoom?.(resultBytes) === false) throw new MemberError("tooManyRequests");
     } catch (error) {
       // It may have been carried out while the store was smaller, or through a member with more memory.
-      const answer = isSendable(command) ? (this.#replication.repeatedAnswerTo?.(command) ?? null) : null;
-      if (answer === null) throw error;
-      return answer;
+      return this.#firstAnswerOr(error, command);
     }
     const refusal = this.#space.refusalOf(command);
     if (refusal !== null) {
       const refused = await refusal;
       if (command.type !== "sessionRequest") return refused;
       // It may have been carried out while there was space: its session then has the answer. If not, the store refuses it.
-      // Without the alarm the store would take it, so the client has to ask again later.
-      if (!isFull(this.store())) throw new MemberError("tooManyRequests");
+      // Without the alarm the store would take it, so the client has to ask again later, unless this member has the answer.
+      if (!isFull(this.store())) return this.#firstAnswerOr(new MemberError("tooManyRequests"), command);
     }
     try {
       const { spans } = this.#options;
@@ -207,6 +205,13 @@ export class Member implements Backend {
       this.#options.events.onProposal("failed", command);
       throw error;
     }
+  }
+
+  /** The answer that a session has kept for this command. @throws `error` if there is none */
+  #firstAnswerOr(error: unknown, command: ClientCommand): StoreResult {
+    const answer = isSendable(command) ? (this.#replication.repeatedAnswerTo?.(command) ?? null) : null;
+    if (answer === null) throw error;
+    return answer;
   }
 
   holdResults(): () => void {
