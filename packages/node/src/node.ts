@@ -37,7 +37,7 @@ import { endAll, SLOW_FLUSH_MS } from "./shutdown.ts";
 import { BootstrapError, newIdentity, ServedBeforeError } from "./server/bootstrap.ts";
 import type { AskCluster } from "./server/bootstrap.ts";
 import { commonShares } from "./server/common-shares.ts";
-import { heapFullMs } from "./server/heap.ts";
+import { heapFullMs, heapLeftBytes } from "./server/heap.ts";
 import { SpareMemory } from "./spare-memory.ts";
 import { firstVotersOf, readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
@@ -135,7 +135,7 @@ async function start<S extends Signature>(
     onCorrupt = resolve;
   });
   const { cacheBytes, callBytes } = memoryShares();
-  const spare = new SpareMemory(callBytes, () => heapFullMs() > 0);
+  const spare = new SpareMemory(callBytes, () => heapFullMs() > 0, heapLeftBytes);
   const storage = await openStorage({
     directory: options.dataDir,
     identity: { clusterId: identity.clusterId, memberId: identity.memberId },

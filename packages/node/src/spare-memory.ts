@@ -1,5 +1,5 @@
 /**
- * Open calls, watchers, leases, the index and the answers of sessions stay in the heap for as long as clients like. While they take much
+ * Open calls, watchers, leases, the index and the answers of sessions stay in the heap. While they take much
  * of it, the limits for all that passes fall by the same part: requests, answers, the log, unsaved pages and the cache.
  */
 
@@ -11,12 +11,19 @@ const USUAL_PART = 1 / 4;
 export class SpareMemory {
   /** Whether the heap is nearly full. Lower limits free no memory at once: what has begun before them has to end first. */
   readonly isUsedUp: () => boolean;
+  /** How much the heap can take at this moment, at least. */
+  readonly leftBytes: () => number;
   readonly #crowdBytesMax: number;
   readonly #lasting = { crowd: 0, state: 0 };
 
   /** @param crowdBytesMax the limit for open calls and watchers */
-  constructor(crowdBytesMax: number = memoryShares().callBytes, isUsedUp: () => boolean = () => false) {
+  constructor(
+    crowdBytesMax: number = memoryShares().callBytes,
+    isUsedUp: () => boolean = () => false,
+    leftBytes: () => number = () => 0,
+  ) {
     this.isUsedUp = isUsedUp;
+    this.leftBytes = leftBytes;
     this.#crowdBytesMax = crowdBytesMax;
   }
 

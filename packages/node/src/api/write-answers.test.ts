@@ -20,3 +20,15 @@ test("a crowd leaves less room for each, and a few clients don't", () => {
   spare.note("crowd", 750);
   expect([401, 400].map(take)).toEqual([false, true]);
 });
+
+test("one answer may exceed a lowered limit if the heap has room for it", () => {
+  const spare = new SpareMemory(
+    1_000,
+    () => false,
+    () => 700,
+  );
+  const answers = new WriteAnswers(800, spare);
+  const take = (bytes: number) => answers.take(bytes, { onClosed: () => undefined });
+  spare.note("state", 750);
+  expect([701, 700, 401, 400].map(take)).toEqual([false, true, false, true]);
+});

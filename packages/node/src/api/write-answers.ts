@@ -19,10 +19,15 @@ export class WriteAnswers {
   /** Returns whether there was room for an answer of the expected size. It counts until the call has ended. */
   take(bytes: number, client: Pick<UnaryContext, "onClosed">): boolean {
     const left = this.#spare.of(this.#shareBytes);
-    if (left < this.#shareBytes && bytes > left) return false;
+    if (left < this.#shareBytes && bytes > left && !this.#fitsAlone(bytes)) return false;
     if (this.#taken > 0 && this.#taken + bytes > SHARES * this.#shareBytes) return false;
     this.#taken += bytes;
     client.onClosed(() => void (this.#taken -= bytes));
     return true;
+  }
+
+  /** The index and sessions can lower the limit for good, and an idle member should still give what it has room for. */
+  #fitsAlone(bytes: number): boolean {
+    return this.#taken === 0 && bytes <= this.#spare.leftBytes();
   }
 }

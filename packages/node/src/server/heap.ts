@@ -30,6 +30,11 @@ export function heapFullMs(): number {
   return fullSince === null ? 0 : Math.max(1, performance.now() - fullSince);
 }
 
+/** How much can be added before the heap is full. It is often more, since garbage counts as used. */
+export function heapLeftBytes(): number {
+  return oldSpaceBytes() * FULL_SHARE - oldBytes();
+}
+
 /** New objects don't count: most of them were made after the collection, and are garbage soon. */
 function oldBytes(): number {
   const spaces = getHeapSpaceStatistics().filter(({ space_name: name }) => !name.startsWith("new_"));
