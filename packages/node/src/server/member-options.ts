@@ -34,8 +34,8 @@ export type MemberEvents = {
   onHung(isHung: boolean): void;
   /** This member raises the alarm NOSPACE, after which all members refuse writes. Optional, as above. */
   onSpaceAlarm?(shortage: Shortage): void;
-  /** This member has refused a write for lack of space, without an alarm. Optional, as above. */
-  onWriteRefused?(shortage: PassingShortage): void;
+  /** This member has refused a write for lack of space, without an alarm; `limit` if only leases are refused. Optional, as above. */
+  onWriteRefused?(shortage: PassingShortage, limit?: "leases"): void;
   /** A message had to wait: see `HeldMessages`. Optional, as above. */
   onMessageHeld?(): void;
   /** An input that no correct member of this version sends. */

@@ -129,7 +129,7 @@ test("a short lack of memory is reported, and raises no alarm", async () => {
   const onWriteRefused = vi.fn();
   const { alarm, waiting } = rig(1e9, { memoryFullMs: () => 1, events: { onWriteRefused } });
   expect(await alarm.refusalOf(write)).toEqual(refused);
-  expect([onWriteRefused.mock.calls, waiting]).toEqual([[["memory"]], []]);
+  expect([onWriteRefused.mock.calls, waiting]).toEqual([[["memory", undefined]], []]);
 });
 
 test("a full store raises the alarm only after its compaction", async () => {
@@ -137,7 +137,7 @@ test("a full store raises the alarm only after its compaction", async () => {
   let store = after(write, write, { type: "compact", revision: 3 });
   const { alarm, waiting } = rig(0, { store: () => store, events: { onWriteRefused } });
   expect(await alarm.refusalOf(write)).toMatchObject({ error: "noSpace" });
-  expect([onWriteRefused.mock.calls, waiting]).toEqual([[["compaction"]], []]);
+  expect([onWriteRefused.mock.calls, waiting]).toEqual([[["compaction", undefined]], []]);
   store = sweptOf(store);
   void alarm.refusalOf(write);
   expect(waiting).toMatchObject([{ command: raise }]);
@@ -145,7 +145,8 @@ test("a full store raises the alarm only after its compaction", async () => {
 
 test("leases are refused without an alarm while a leader would have no memory for more, and other writes go on", async () => {
   const commonShares = () => ({ indexBytes: Infinity, leaseBytes: 2 * LEASE_BYTES });
-  const { alarm, apply, raised } = rig(1e9, { commonShares, memoryFullMs: () => 0 });
+  const onWriteRefused = vi.fn();
+  const { alarm, apply, raised } = rig(1e9, { commonShares, memoryFullMs: () => 0, events: { onWriteRefused } });
   const grant = (id: string) => ({ type: "leaseGrant", id, ttl: 60 }) as const;
   const inSession = { type: "sessionRequest", client: "", sequence: 1, acknowledged: 0, command: grant("3") } as const;
   apply(grant("1"));
@@ -153,6 +154,7 @@ test("leases are refused without an alarm while a leader would have no memory fo
   apply(grant("2"));
   expect([await alarm.refusalOf(grant("3")), await alarm.refusalOf(inSession)]).toEqual([refused, refused]);
   expect([alarm.refusalOf(write), raised]).toEqual([null, []]);
+  expect(onWriteRefused).toHaveBeenLastCalledWith("memory", "leases");
   apply({ type: "leaseRevoke", id: "1" });
   expect(alarm.refusalOf(grant("3"))).toBeNull();
 });

@@ -87,7 +87,8 @@ export class SpaceAlarm {
     const shortage = this.#shortageInStore(command);
     if (shortage !== null) return this.#refuse(shortage);
     if (fullMs >= LASTING_MS) return this.#refuse("memory");
-    return fullMs > 0 || this.#isLeaseTooMany(command) ? Promise.resolve(this.#refuseForNow("memory")) : null;
+    if (fullMs > 0) return Promise.resolve(this.#refuseForNow("memory"));
+    return this.#isLeaseTooMany(command) ? Promise.resolve(this.#refuseForNow("memory", "leases")) : null;
   }
 
   /** Proposes a command by `propose`. @throws MemberError (by rejection) `tooManyRequests` if too many long keys are on their way */
@@ -122,8 +123,8 @@ export class SpaceAlarm {
     return this.#index.bytesIn(store, bytesMax) >= bytesMax && this.#index.measure(store) >= bytesMax;
   }
 
-  #refuseForNow(reason: PassingShortage): StoreResult {
-    this.#options.events.onWriteRefused?.(reason);
+  #refuseForNow(reason: PassingShortage, limit?: "leases"): StoreResult {
+    this.#options.events.onWriteRefused?.(reason, limit);
     return { revision: this.#options.store().revision, ok: false, error: "noSpace" };
   }
 

@@ -3,15 +3,24 @@ import { memberEvents } from "./events.ts";
 import { createLogger } from "./log.ts";
 import type { MemberMetrics } from "./metrics.ts";
 
-test("refused writes are logged once a minute", () => {
+test("refused writes are all counted, and logged once a minute", () => {
   vi.useFakeTimers({ toFake: ["performance"] });
   onTestFinished(() => void vi.useRealTimers());
-  const warn = vi.fn();
+  const [warn, onWriteRefused] = [vi.fn(), vi.fn()];
   const log = { ...createLogger({ level: "warn", outputs: [], member: "a" }), warn };
-  const events = memberEvents({} as MemberMetrics, log);
+  const events = memberEvents({ onWriteRefused } as unknown as MemberMetrics, log);
   for (let second = 0; second < 90; second++) {
     events.onWriteRefused?.("memory");
     vi.advanceTimersByTime(1_000);
   }
   expect(warn).toHaveBeenCalledTimes(2);
+  expect(onWriteRefused).toHaveBeenCalledTimes(90);
+});
+
+test("the limit for leases has a reason of its own", () => {
+  const [warn, onWriteRefused] = [vi.fn(), vi.fn()];
+  const log = { ...createLogger({ level: "warn", outputs: [], member: "a" }), warn };
+  memberEvents({ onWriteRefused } as unknown as MemberMetrics, log).onWriteRefused?.("memory", "leases");
+  expect(onWriteRefused.mock.calls).toEqual([["leases"]]);
+  expect(warn.mock.calls[0]?.[0]).toEqual({ reason: expect.stringContaining("more leases") });
 });

@@ -1,9 +1,9 @@
 /** Counts and logs a member's events. */
 
 import { errorText } from "@quorate/core/words";
-import type { MemberEvents, PassingShortage, Shortage } from "../server/member-options.ts";
+import type { MemberEvents, Shortage } from "../server/member-options.ts";
 import type { NodeLog } from "./log.ts";
-import type { MemberMetrics } from "./metrics.ts";
+import type { MemberMetrics, RefusalReason } from "./metrics.ts";
 
 const SHORTAGES: { readonly [shortage in Shortage]: string } = {
   quota: "a write would bring the data to the size that --quota-backend-bytes allows",
@@ -13,8 +13,10 @@ const SHORTAGES: { readonly [shortage in Shortage]: string } = {
     "the keys are so long that their index has used up its share of Node's heap; delete some and compact, or raise --max-old-space-size at the members with the smallest heap",
 };
 
-const PASSING_SHORTAGES: { readonly [shortage in PassingShortage]: string } = {
-  memory: "Node's heap is nearly full, or too small for more leases; if that happens often, raise --max-old-space-size",
+const PASSING_SHORTAGES: { readonly [reason in RefusalReason]: string } = {
+  memory: "Node's heap is nearly full; if that happens often, raise --max-old-space-size",
+  leases:
+    "there is no memory for more leases; revoke some, or raise --max-old-space-size at the members with the smallest heap",
   compaction: "the store is full, but a compaction is still removing old versions",
 };
 
@@ -62,10 +64,12 @@ export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents
         "the cluster refuses writes until there is space and an operator has cleared the alarm NOSPACE",
       );
     },
-    onWriteRefused(shortage) {
+    onWriteRefused(shortage, limit) {
+      const reason = limit ?? shortage;
+      metrics.onWriteRefused(reason);
       if (performance.now() - refusalLoggedAt < REFUSALS_LOGGED_EVERY_MS) return;
       refusalLoggedAt = performance.now();
-      log.warn({ reason: PASSING_SHORTAGES[shortage] }, "this member refuses writes for the moment");
+      log.warn({ reason: PASSING_SHORTAGES[reason] }, "this member refuses writes for the moment");
     },
     onMessageHeld: () => {
       metrics.onMessageHeld();

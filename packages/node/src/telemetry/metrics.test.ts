@@ -129,6 +129,7 @@ test("a member's events are counted", async () => {
   made.member.onProposal("failed", { type: "compact", revision: 1 });
   made.member.onPause(1500);
   made.member.onHung(true);
+  made.member.onWriteRefused("leases");
   made.member.onMessageHeld();
   made.member.onFlush(3);
   made.member.onSlowApply();
@@ -151,6 +152,7 @@ test("a member's events are counted", async () => {
       "etcd_server_proposals_failed",
       "quorate_pause",
       "quorate_disk",
+      "quorate_refused",
       "quorate_held",
     ),
   ).toEqual([
@@ -160,6 +162,7 @@ test("a member's events are counted", async () => {
     "quorate_pauses_total 1",
     "quorate_pause_seconds_total 1.5",
     "quorate_disk_hung 1",
+    'quorate_refused_writes_total{reason="leases"} 1',
     "quorate_held_messages_total 1",
   ]);
   expect(await lines(made, 'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.00')).toEqual([

@@ -5,11 +5,15 @@
 
 import { collectDefaultMetrics, Counter, exponentialBuckets, Gauge, Histogram, Registry } from "prom-client";
 import type { MemberStatus } from "../server/backend.ts";
+import type { PassingShortage } from "../server/member-options.ts";
 import type { ClientCommand, MemberId, StoreCommand } from "../store/types.ts";
 import { callMetrics } from "./call-metrics.ts";
 import type { CallMetrics } from "./call-metrics.ts";
 import { tallies } from "./tallies.ts";
 import type { Tally } from "./tallies.ts";
+
+/** Why a write is refused without an alarm. */
+export type RefusalReason = PassingShortage | "leases";
 
 /** The state of the connection to another member. Counts only grow. */
 export type PeerFigures = {
@@ -54,6 +58,7 @@ export type MemberMetrics = {
   onFlush(ms: number): void;
   onPause(ms: number): void;
   onHung(isHung: boolean): void;
+  onWriteRefused(reason: RefusalReason): void;
   onMessageHeld(): void;
   onStrange(): void;
   onSetback(): void;
@@ -125,6 +130,12 @@ function memberMetrics(registry: Registry): MemberMetrics {
   const pauses = counter(registry, "quorate_pauses_total", "Times that this process was paused.");
   const paused = counter(registry, "quorate_pause_seconds_total", "Total time that this process was paused.");
   const hung = gauge(registry, "quorate_disk_hung", "Whether the disk does not answer.");
+  const refused = new Counter({
+    name: "quorate_refused_writes_total",
+    help: "Writes that were refused for lack of space, without an alarm.",
+    labelNames: ["reason"],
+    registers: [registry],
+  });
   const held = counter(
     registry,
     "quorate_held_messages_total",
@@ -168,6 +179,9 @@ function memberMetrics(registry: Registry): MemberMetrics {
     },
     onHung: (isHung) => {
       hung.set(isHung ? 1 : 0);
+    },
+    onWriteRefused: (reason) => {
+      refused.inc({ reason });
     },
     onMessageHeld: () => {
       held.inc();
