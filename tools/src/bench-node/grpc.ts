@@ -1,7 +1,7 @@
 /** A client with as little overhead as possible: gRPC over HTTP/2 with requests that are encoded beforehand. */
 
 import { connect } from "node:http2";
-import type { ClientHttp2Session, ClientHttp2Stream } from "node:http2";
+import type { ClientHttp2Session, ClientHttp2Stream, OutgoingHttpHeaders } from "node:http2";
 
 /** Before each message, gRPC puts a byte for the compression and the length. */
 const HEAD_BYTES = 5;
@@ -50,9 +50,14 @@ export class Connection {
    *
    * @param response if it is dropped, the result has no bytes
    */
-  call(path: string, request: Buffer, response: "kept" | "dropped" = "kept"): Promise<Buffer> {
+  call(
+    path: string,
+    request: Buffer,
+    response: "kept" | "dropped" = "kept",
+    metadata?: OutgoingHttpHeaders,
+  ): Promise<Buffer> {
     return new Promise((resolve, reject) => {
-      const stream = this.open(path);
+      const stream = this.open(path, metadata);
       const pieces: Buffer[] = [];
       let status = "";
       stream.on("response", (headers) => {
@@ -72,12 +77,13 @@ export class Connection {
     });
   }
 
-  open(path: string): ClientHttp2Stream {
+  open(path: string, metadata?: OutgoingHttpHeaders): ClientHttp2Stream {
     return this.#session.request({
       ":method": "POST",
       ":path": path,
       "content-type": "application/grpc",
       te: "trailers",
+      ...metadata,
     });
   }
 

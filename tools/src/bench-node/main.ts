@@ -19,6 +19,7 @@ import { benchProtocols, tableOf } from "./protocols.ts";
 import { measureBoth, rivalFor } from "./rivals.ts";
 import type { Round } from "./rivals.ts";
 import type { Kind } from "./servers.ts";
+import { measureSurvival, SMALL_HEAP_CASES, SMALL_HEAPS_HEAD, survivalRow } from "./small-heaps.ts";
 
 const USAGE = `Usage: npm run bench:node -- [options]
 
@@ -30,13 +31,14 @@ const USAGE = `Usage: npm run bench:node -- [options]
   --release     compare with Quorate's first release instead of etcd; needs a clone with its history, and npm's registry
   --protocols   instead of all that: a table of the protocols that quorate runs, without etcd
   --catch-up    instead of all that: how a member catches up over a poor line, with each protocol; --only names a case or a protocol
+  --small-heaps instead of all that: members with little memory under more load than they can take; fails if one ends; --only names a case
   --fan-out     instead of all that: the same as --jobs, for what goes to very many clients at once; --only names a case
   --jobs        instead of all that: processor time, pauses and memory of what takes a member long; --only names a job or a server
   --keys N      with --jobs: how many keys it has then (100000)
   --bytes N     with --jobs: the size of their values (100)
   --heap MIB    with --jobs: the limit of quorate's heap; without it, Node's own
 
-All but --release, --protocols and --catch-up need etcd: apt-get install etcd-server.`;
+All but --release, --protocols, --catch-up and --small-heaps need etcd: apt-get install etcd-server.`;
 
 function fail(message: string): never {
   process.stderr.write(`${message}\n\n${USAGE}\n`);
@@ -52,6 +54,7 @@ type Values = {
   readonly release: boolean;
   readonly protocols: boolean;
   readonly "catch-up": boolean;
+  readonly "small-heaps": boolean;
   readonly "fan-out": boolean;
   readonly jobs: boolean;
   readonly keys: string;
@@ -73,6 +76,7 @@ function read(): Values {
         release: { type: "boolean", default: false },
         protocols: { type: "boolean", default: false },
         "catch-up": { type: "boolean", default: false },
+        "small-heaps": { type: "boolean", default: false },
         "fan-out": { type: "boolean", default: false },
         jobs: { type: "boolean", default: false },
         keys: { type: "string", default: "100000" },
@@ -127,6 +131,21 @@ if (values["catch-up"]) {
     process.stdout.write(`${catchUpRow(of.name, protocol, await measureCatchUp(protocol, of, folderOf("quorate")))}\n`);
   }
   process.exit(0);
+}
+if (values["small-heaps"]) {
+  const cases = SMALL_HEAP_CASES.filter(({ name }) => name.includes(values.only));
+  if (cases.length === 0) fail(`No case has "${values.only}" in its name.`);
+  process.stdout.write(`${SMALL_HEAPS_HEAD}\n`);
+  let ended = 0;
+  for (const of of cases) {
+    for (let round = 1; round <= rounds; round++) {
+      say(`${of.name}: round ${round} of ${rounds}`);
+      const seen = await measureSurvival(of, seconds, folderOf("quorate"));
+      process.stdout.write(`${survivalRow(of, seen)}\n`);
+      ended += seen.ended;
+    }
+  }
+  process.exit(ended === 0 ? 0 : 1);
 }
 const needsEtcd = !values.release || values["fan-out"] || values.jobs;
 if (needsEtcd && spawnSync("etcd", ["--version"]).error !== undefined) fail("There is no etcd on this machine.");

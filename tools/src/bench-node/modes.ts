@@ -6,6 +6,7 @@ const USUAL_FLAGS: readonly string[] = ["seconds", "warm", "rounds", "only", "lo
 const FLAGS_OF_MODES: ReadonlyMap<string, readonly string[]> = new Map([
   ["protocols", ["seconds", "rounds"]],
   ["catch-up", ["only"]],
+  ["small-heaps", ["seconds", "rounds", "only"]],
   ["fan-out", ["only"]],
   ["jobs", ["only", "keys", "bytes", "heap"]],
 ]);

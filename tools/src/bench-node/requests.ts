@@ -24,6 +24,12 @@ export function putAll(keys: readonly string[], value: Buffer): Call {
   return encoded("KV", "Txn", { success });
 }
 
+/** A transaction that writes a key, and reads a range or, without `end`, one key. */
+export function putAndRead(key: string, from: string, end: string): Call {
+  const read = { request_range: { key: Buffer.from(from), range_end: Buffer.from(end) } };
+  return encoded("KV", "Txn", { success: [{ request_put: { key: Buffer.from(key) } }, read] });
+}
+
 export function get(key: string, isSerializable: boolean): Call {
   return encoded("KV", "Range", { key: Buffer.from(key), serializable: isSerializable });
 }
@@ -52,6 +58,17 @@ export function grantLease(seconds: number): Call {
 
 export function leases(): Call {
   return encoded("Lease", "LeaseLeases", {});
+}
+
+export function openSession(): Call {
+  return encoded("Sessions", "Open", {});
+}
+
+/** The metadata for the first request of a session, from the answer to `openSession`. */
+export function firstOfSession(response: Buffer): { readonly [name: string]: string } {
+  const message: unknown = definition.Sessions["Open"]?.responseDeserialize(response);
+  const isMessage = message !== null && typeof message === "object" && "client_id" in message;
+  return { "quorate-client-id": isMessage ? String(message.client_id) : "", "quorate-sequence": "1" };
 }
 
 export function snapshot(): Call {

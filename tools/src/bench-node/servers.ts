@@ -105,6 +105,11 @@ export class Servers {
     return this.#members.map(({ client }) => `127.0.0.1:${client}`);
   }
 
+  /** The number of members that have ended without being killed here. */
+  get endedCount(): number {
+    return this.#members.filter(({ process: child }) => child !== null && hasEnded(child)).length;
+  }
+
   /** The position of the leader, once all running members agree on it. */
   async leader(): Promise<number> {
     const end = performance.now() + 120_000;
@@ -131,7 +136,7 @@ export class Servers {
     const member = this.#members[place];
     if (member?.process === null || member?.process === undefined) return;
     const child = member.process;
-    const ended = new Promise((resolve) => child.once("exit", resolve));
+    const ended = hasEnded(child) ? null : new Promise((resolve) => child.once("exit", resolve));
     child.kill(signal);
     await ended;
     member.process = null;
@@ -163,7 +168,11 @@ export class Servers {
   /** The longest turn of a member's event loop since the last call. Null for etcd. */
   async longestTurnMs(place: number): Promise<number | null> {
     if (this.kind === "etcd") return null;
-    return sumIn(await this.#metrics(place), "quorate_longest_turn_seconds") * 1_000;
+    return (await this.metric(place, "quorate_longest_turn_seconds")) * 1_000;
+  }
+
+  async metric(place: number, name: string): Promise<number> {
+    return sumIn(await this.#metrics(place), name);
   }
 
   /** The messages between quorate's members since their start, and the flushes of their journals. */
@@ -192,9 +201,9 @@ export class Servers {
 
   /** Null for a member that does not run. */
   memoryOf(place: number): Memory | null {
-    const pid = this.#members[place]?.process?.pid;
-    if (pid === undefined) return null;
-    const text = readFileSync(`/proc/${pid}/status`, "utf8");
+    const child = this.#members[place]?.process ?? null;
+    if (child === null || hasEnded(child)) return null;
+    const text = readFileSync(`/proc/${child.pid}/status`, "utf8");
     const [own = 0, files = 0] = [/RssAnon:\s+(\d+)/, /RssFile:\s+(\d+)/].map((line) =>
       Number(line.exec(text)?.[1] ?? 0),
     );
@@ -229,6 +238,10 @@ export class Servers {
       connection.close();
     }
   }
+}
+
+function hasEnded({ exitCode, signalCode }: ChildProcess): boolean {
+  return exitCode !== null || signalCode !== null;
 }
 
 /** The sum of a metric's values, whatever their labels. */
