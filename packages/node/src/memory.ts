@@ -144,6 +144,8 @@ export type MemoryShares = {
   readonly callBytes: number;
   /** The size of the data that wait for clients from which on little more is queued. They are outside the heap. */
   readonly unreadBytes: number;
+  /** The maximal memory of the requests that wait in all streams. They are outside the heap. */
+  readonly waitingBytes: number;
 };
 
 /** A shorter request counts with its call, and not towards the limits for long ones. */
@@ -179,5 +181,6 @@ export function memoryShares(heapBytes: number = usableHeapBytes()): MemoryShare
     forwardedBytes: free / 8,
     callBytes: free / 2,
     unreadBytes: heapBytes / 4,
+    waitingBytes: heapBytes / 4,
   };
 }

@@ -104,6 +104,7 @@ export async function openApiOver(open: OpenTransport, options: ApiOptions): Pro
       onTurnedAway: options.onTurnedAway,
       maxMessageBytes: limits.maxRequestBytes + OVERHEAD_BYTES,
       arrivalRoom: new ArrivalRoom(limits.arrivingBytes ?? memoryShares().pendingBytes, limits.unreadMs ?? UNREAD_MS),
+      waitingBytes: limits.waitingBytes ?? memoryShares().waitingBytes,
       crowd: member.crowd,
       unreadRoom: member.unreadRoom,
       maxConcurrentStreams: limits.maxConcurrentStreams,

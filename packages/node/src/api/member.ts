@@ -43,6 +43,8 @@ export type ApiLimits = {
   readonly longRequestBytes?: number;
   /** The maximal memory of all long requests that have arrived in part, by default a share of the heap. */
   readonly arrivingBytes?: number;
+  /** The maximal memory of the requests that wait in all streams, by default a share of the heap. */
+  readonly waitingBytes?: number;
   /** The maximal memory of all open calls and watchers, by default a share of the heap. */
   readonly callBytes?: number;
   /** Lowers the limits for long requests and answers. By default only the open calls and watchers count there. */

@@ -15,6 +15,7 @@ import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
 import type { Gateway, Http1Server } from "../gateway/index.ts";
 import { Crowd } from "../crowd.ts";
+import type { ArrivalRoom } from "./arrival-room.ts";
 import { CallRoom } from "./call-room.ts";
 import { timeoutMsOf } from "./deadline.ts";
 import type { Exchange, Work } from "./exchange.ts";
@@ -32,6 +33,7 @@ import { StreamCall } from "./stream-call.ts";
 import type { CallContext, Method, Transport, TransportOptions } from "./transport.ts";
 import { UnaryCall } from "./unary-call.ts";
 import { UnreadRoom } from "./unread-room.ts";
+import { waitingRoom } from "./waiting-messages.ts";
 import { contextOf, refusalOf, statusOnly } from "./wire.ts";
 
 /** How much a client may send before it has to wait: in one stream, and on a whole connection. */
@@ -87,6 +89,7 @@ class GrpcServer implements Transport {
   readonly #streams = new Set<StreamCall>();
   readonly #callRoom: CallRoom;
   readonly #unreadRoom: UnreadRoom;
+  readonly #waitingRoom: ArrivalRoom;
   #gateway: Promise<LoadedGateway> | null = null;
   #isClosing = false;
 
@@ -94,6 +97,7 @@ class GrpcServer implements Transport {
     this.#options = options;
     this.#callRoom = new CallRoom(options.crowd ?? new Crowd(Infinity));
     this.#unreadRoom = options.unreadRoom ?? new UnreadRoom(Infinity);
+    this.#waitingRoom = waitingRoom(options.waitingBytes ?? Infinity);
     this.#tlsServer = options.tls === null ? null : this.#tlsServerOf(options.tls);
   }
 
@@ -239,7 +243,7 @@ class GrpcServer implements Transport {
     }
     const giveBack = (): void => this.#callRoom.giveBack(method);
     if (method.kind === "unary") return void new UnaryCall(work, exchange, method, context, callOptions, giveBack);
-    const call: StreamCall = new StreamCall(exchange, method, context, callOptions, () => {
+    const call: StreamCall = new StreamCall(exchange, method, context, callOptions, this.#waitingRoom, () => {
       if (this.#streams.delete(call)) giveBack();
     });
     this.#streams.add(call);

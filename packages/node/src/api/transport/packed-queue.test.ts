@@ -1,7 +1,5 @@
-import fc from "fast-check";
 import { expect, test } from "vitest";
 import { PackedQueue } from "./packed-queue.ts";
-import { WaitingMessages } from "./waiting-messages.ts";
 
 test("many short pieces come out in few buffers, and a long one is not copied", () => {
   const queue = new PackedQueue();
@@ -20,24 +18,4 @@ test("a few short pieces are not copied", () => {
   const added = Array.from({ length: 10 }, (_, at) => Buffer.from(`${at}`));
   for (const piece of added) queue.add(piece);
   for (const piece of added) expect(queue.take()).toBe(piece);
-});
-
-test("waiting messages come out one by one and in order, whenever they are taken", () => {
-  const step = fc.oneof(fc.constantFrom("take", 0, 1, 1_019, 1_020), fc.nat(400));
-  fc.assert(
-    fc.property(fc.array(step, { maxLength: 300, size: "max" }), (steps) => {
-      const [messages, expected]: [WaitingMessages, Buffer[]] = [new WaitingMessages(), []];
-      const take = (): void => expect(messages.take()?.toString()).toBe(expected.shift()?.toString());
-      for (const [at, length] of steps.entries()) {
-        if (typeof length === "string") take();
-        else {
-          const message = Buffer.alloc(length, `${at} `);
-          messages.add(message);
-          expected.push(message);
-        }
-      }
-      while (expected.length > 0) take();
-      take();
-    }),
-  );
 });

@@ -2,6 +2,9 @@ import { expect, test } from "vitest";
 import type { Exchange } from "./exchange.ts";
 import { StreamCall } from "./stream-call.ts";
 import type { CallContext, StreamMethod } from "./transport.ts";
+import { waitingRoom } from "./waiting-messages.ts";
+
+const room = waitingRoom(Infinity);
 
 test("a burst of messages is handled in order over several turns, and no more are read until it is", async () => {
   const handled: number[] = [];
@@ -15,7 +18,7 @@ test("a burst of messages is handled in order over several turns, and no more ar
     kind: "stream",
     open: () => ({ message, end: onEnd, drained: nothing, closed: nothing }),
   };
-  void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, nothing);
+  void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, room, nothing);
   const sent = Array.from({ length: 5_000 }, (_, at) => at % 256);
   for (const byte of sent) exchange.listener?.message(Uint8Array.of(byte));
   exchange.listener?.end(false);
@@ -35,11 +38,45 @@ test("the bursts of many streams share the room in a turn evenly", async () => {
       open: () => ({ message, end: nothing, drained: nothing, closed: nothing }),
     };
     const exchange = { pause: nothing, resume: nothing } as Exchange;
-    void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, nothing);
+    void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, room, nothing);
     for (let at = 0; at < 200; at++) exchange.listener?.message(Uint8Array.of(0));
   }
   await new Promise((resolve) => setImmediate(resolve));
   expect(handled.length).toBeLessThan(1_000);
   await expect.poll(() => handled.length, { timeout: 60_000 }).toBe(10_000);
   expect(handled.slice(0, 5_000).filter((stream) => stream === 49).length).toBeGreaterThan(80);
+});
+
+/** Streams whose handlers never finish their first message, in a room for two such messages. */
+function stuckStreams() {
+  const [shared, events] = [waitingRoom(250_000), [] as string[]];
+  const nothing = (): void => undefined;
+  const open = (name: string) => {
+    const note = (event: string) => () => void events.push(`${name} ${event}`);
+    const exchange = { pause: nothing, ignoreRest: nothing, finish: note("finished") } as unknown as Exchange;
+    const message = () => new Promise<void>(nothing);
+    const handler = { message, end: nothing, drained: note("drained"), closed: note("closed") };
+    const method: StreamMethod = { kind: "stream", open: () => handler };
+    void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, shared, nothing);
+    exchange.listener?.message(new Uint8Array(100_000));
+    return exchange.listener;
+  };
+  return { open, events };
+}
+
+test("a stream that closes gives its room back", () => {
+  const { open, events } = stuckStreams();
+  open("first");
+  open("second")?.closed();
+  open("third");
+  expect(events).toEqual(["second closed"]);
+});
+
+test("the handler of a stream that loses its room is closed at once, and hears nothing more", () => {
+  const { open, events } = stuckStreams();
+  const [first] = ["first", "second", "third"].map(open);
+  expect(events).toEqual(["first finished", "first closed"]);
+  first?.drained();
+  first?.closed();
+  expect(events).toHaveLength(2);
 });

@@ -3,6 +3,7 @@
 import { statusOf } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
+import type { ArrivalRoom } from "./arrival-room.ts";
 import type { Exchange } from "./exchange.ts";
 import type { CallContext, Message, ServerStream, StreamHandler, StreamMethod } from "./transport.ts";
 import type { CallOptions } from "./unary-call.ts";
@@ -32,8 +33,9 @@ export class StreamCall implements ServerStream {
   readonly #exchange: Exchange;
   readonly #timer: NodeJS.Timeout | null;
   readonly #onEnd: (code: Code) => void;
-  readonly #handler: StreamHandler | null;
-  readonly #waiting = new WaitingMessages();
+  /** Null once it is closed, or if it could not be opened. */
+  #handler: StreamHandler | null;
+  readonly #waiting: WaitingMessages;
   #isHandling = false;
   #isPaused = false;
   #isEnded = false;
@@ -46,11 +48,13 @@ export class StreamCall implements ServerStream {
     method: StreamMethod,
     context: CallContext,
     options: CallOptions,
+    room: ArrivalRoom,
     onClosed: () => void,
   ) {
     this.#exchange = exchange;
     this.#onEnd = options.onEnd;
     this.#timer = this.#deadline(options.timeoutMs);
+    this.#waiting = new WaitingMessages(room, (error) => this.#evict(error));
     exchange.listener = {
       message: (bytes) => {
         if (this.#isOver) return;
@@ -66,7 +70,7 @@ export class StreamCall implements ServerStream {
       drained: () => this.#handler?.drained(),
       closed: () => {
         this.#end(CODE.cancelled);
-        this.#handler?.closed();
+        this.#closeHandler();
         onClosed();
       },
     };
@@ -83,10 +87,21 @@ export class StreamCall implements ServerStream {
 
   finish(status: Status): void {
     if (!this.#end(status.code)) return;
-    // Later messages are ignored.
-    this.#waiting.clear();
     this.#exchange.ignoreRest();
     this.#exchange.finish(status);
+  }
+
+  /** The stream itself stays until its client has read the status, but its handler must let go of the last message now. */
+  #evict(error: Error): void {
+    this.finish(statusOf(error));
+    this.#closeHandler();
+  }
+
+  #closeHandler(): void {
+    const handler = this.#handler;
+    this.#handler = null;
+    this.#waiting.clear();
+    handler?.closed();
   }
 
   #deadline(timeoutMs: number | null): NodeJS.Timeout | null {

@@ -113,6 +113,8 @@ export type TransportOptions = {
   readonly maxMessageBytes: number;
   /** For requests that have arrived in part. */
   readonly arrivalRoom: ArrivalRoom;
+  /** How much memory the messages that wait in all streams may take. Default: no limit. */
+  readonly waitingBytes?: number;
   /** How much memory the open calls of all connections may take. Default: no limit. */
   readonly crowd?: Crowd;
   /** For data that wait for clients. Default: no limit. */

@@ -1,35 +1,48 @@
+import { ArrivalRoom } from "./arrival-room.ts";
 import { framed, HEAD_BYTES } from "./frames.ts";
-import { PackedQueue } from "./packed-queue.ts";
+import { PartialRequest } from "./partial-request.ts";
 
-/** The messages of a stream that its handler has not received yet. They wait in gRPC's frames, so that short ones can share a buffer. */
+/** For the waiting messages of all streams. It refuses none: the streams that have got nothing new for longest lose their room. */
+export function waitingRoom(bytes: number): ArrivalRoom {
+  return new ArrivalRoom(bytes, 0);
+}
+
+/**
+ * The messages of a stream that its handler has not finished. They wait in gRPC's frames in one buffer, since a buffer for each would
+ * take more of the heap than a short message has bytes.
+ */
 export class WaitingMessages {
-  /** A message that found the queue empty. Most are taken at once, so it is not copied. */
-  #first: Uint8Array | null = null;
-  readonly #frames = new PackedQueue();
-  /** The place of the next frame in the first piece. */
+  readonly #frames: PartialRequest;
+  /** The place of the next frame. */
   #at = 0;
 
-  add(message: Uint8Array): void {
-    if (this.#first === null && this.#frames.isEmpty) this.#first = message;
-    else this.#frames.add(framed(message));
+  /**
+   * @param room made by `waitingRoom`
+   * @param evict ends the call, when its messages have lost their room
+   */
+  constructor(room: ArrivalRoom, evict: (error: Error) => void) {
+    this.#frames = new PartialRequest(room, evict);
   }
 
-  /** Removes the oldest message. */
+  add(message: Uint8Array): void {
+    const frame = framed(message);
+    this.#frames.add(frame, 2 * this.#frames.length + frame.length);
+  }
+
+  /** The next message. All keep their room until this finds none, since a handler may hold the last one for long. */
   take(): Uint8Array | undefined {
-    const first = this.#first;
-    this.#first = null;
-    if (first !== null) return first;
-    const piece = this.#frames.first;
-    if (piece === undefined) return undefined;
+    if (this.#at === this.#frames.length) {
+      this.clear();
+      return undefined;
+    }
+    const { bytes } = this.#frames;
     const start = this.#at + HEAD_BYTES;
-    const end = start + piece.readUInt32BE(this.#at + 1);
-    this.#at = end < piece.length ? end : 0;
-    if (this.#at === 0) this.#frames.take();
-    return piece.subarray(start, end);
+    this.#at = start + bytes.readUInt32BE(this.#at + 1);
+    return bytes.subarray(start, this.#at);
   }
 
   clear(): void {
-    [this.#first, this.#at] = [null, 0];
+    this.#at = 0;
     this.#frames.clear();
   }
 }
