@@ -4,6 +4,7 @@ import { errorText } from "@quorate/core/words";
 import type { Spans } from "../telemetry/spans.ts";
 import type { NamedMethod } from "./methods.ts";
 import { codeName, CODE } from "./status.ts";
+import type { Status } from "./status.ts";
 import type { ServerStream, StreamHandler } from "./transport/transport.ts";
 
 /** Wraps a method so that each of its calls has a span. */
@@ -28,7 +29,7 @@ export function spanned([path, method]: NamedMethod, spans: Pick<Spans, "call">)
       send: (message) => stream.send(message),
       queuedBytes: () => stream.queuedBytes(),
       finish(status) {
-        span.end(status.code === CODE.ok ? null : `${codeName(status.code)} ${status.message}`);
+        span.end(errorOf(status));
         stream.finish(status);
       },
     };
@@ -43,12 +44,16 @@ export function spanned([path, method]: NamedMethod, spans: Pick<Spans, "call">)
       message: (bytes) => span.within(() => handler.message(bytes)),
       end: () => span.within(() => handler.end()),
       drained: () => handler.drained(),
-      closed() {
-        // Streams end when their clients disconnect.
-        span.end(null);
-        handler.closed();
+      closed(status) {
+        // Streams usually end when their clients leave.
+        span.end(status === undefined || status.code === CODE.cancelled ? null : errorOf(status));
+        handler.closed(status);
       },
     };
   };
   return [path, { kind: "stream", open }];
+}
+
+function errorOf({ code, message }: Status): string | null {
+  return code === CODE.ok ? null : `${codeName(code)} ${message}`;
 }

@@ -1,4 +1,6 @@
 import { expect, test } from "vitest";
+import { CODE, StatusError } from "../status.ts";
+import type { Status } from "../status.ts";
 import type { Exchange } from "./exchange.ts";
 import { StreamCall } from "./stream-call.ts";
 import type { CallContext, StreamMethod } from "./transport.ts";
@@ -47,36 +49,65 @@ test("the bursts of many streams share the room in a turn evenly", async () => {
   expect(handled.slice(0, 5_000).filter((stream) => stream === 49).length).toBeGreaterThan(80);
 });
 
-/** Streams whose handlers never finish their first message, in a room for two such messages. */
+/** Streams whose handlers don't finish their first message by themselves, in a room for 250,000 bytes. */
 function stuckStreams() {
   const [shared, events] = [waitingRoom(250_000), [] as string[]];
   const nothing = (): void => undefined;
-  const open = (name: string) => {
-    const note = (event: string) => () => void events.push(`${name} ${event}`);
+  const open = (name: string, lengths = [100_000]) => {
+    const note = (event: string) => (status?: Status) => void events.push(`${name} ${event} ${status?.code}`);
     const exchange = { pause: nothing, ignoreRest: nothing, finish: note("finished") } as unknown as Exchange;
-    const message = () => new Promise<void>(nothing);
+    let fail: (error: Error) => void = nothing;
+    const message = () => new Promise<void>((_, reject) => (fail = reject));
     const handler = { message, end: nothing, drained: note("drained"), closed: note("closed") };
     const method: StreamMethod = { kind: "stream", open: () => handler };
-    void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, shared, nothing);
-    exchange.listener?.message(new Uint8Array(100_000));
-    return exchange.listener;
+    const options = { timeoutMs: null, onEnd: nothing };
+    const call = new StreamCall(exchange, method, {} as CallContext, options, shared, nothing);
+    for (const length of lengths) exchange.listener?.message(new Uint8Array(length));
+    return { call, listener: exchange.listener, fail };
   };
   return { open, events };
 }
 
+const LATE = { code: CODE.deadlineExceeded, message: "late" };
+
 test("a stream that closes gives its room back", () => {
   const { open, events } = stuckStreams();
   open("first");
-  open("second")?.closed();
+  open("second").listener?.closed();
   open("third");
-  expect(events).toEqual(["second closed"]);
+  expect(events).toEqual(["second closed 1"]);
 });
 
 test("the handler of a stream that loses its room is closed at once, and hears nothing more", () => {
   const { open, events } = stuckStreams();
-  const [first] = ["first", "second", "third"].map(open);
-  expect(events).toEqual(["first finished", "first closed"]);
-  first?.drained();
-  first?.closed();
+  const { listener } = open("first");
+  for (const name of ["second", "third"]) open(name);
+  expect(events).toEqual(["first finished 8", "first closed 8"]);
+  listener?.drained();
+  listener?.closed();
   expect(events).toHaveLength(2);
+});
+
+test("a finished stream needs no room for messages that will never be handled", () => {
+  const { open, events } = stuckStreams();
+  open("first");
+  open("second", [10, 100_000]).call.finish(LATE);
+  open("third");
+  expect(events).toEqual(["second finished 4"]);
+});
+
+test("a finished stream keeps the room of the message that its handler holds", () => {
+  const { open, events } = stuckStreams();
+  open("first").call.finish(LATE);
+  for (const name of ["second", "third"]) open(name);
+  expect(events).toEqual(["first finished 4", "first closed 4"]);
+});
+
+test("a message whose handler fails gives its room back", async () => {
+  const { open, events } = stuckStreams();
+  open("first");
+  open("second").fail(new StatusError(LATE));
+  await expect.poll(() => events).toHaveLength(1);
+  open("third");
+  expect(events).toEqual(["second finished 4"]);
 });

@@ -12,6 +12,8 @@ import { WaitingMessages } from "./waiting-messages.ts";
 /** After so many messages of all streams together, the rest waits for the next turn. */
 const SLICE_MESSAGES = 256;
 
+const CANCELLED: Status = { code: CODE.cancelled, message: "context canceled" };
+
 /** The messages of each stream in this turn, and the number of streams in the last one. */
 const handledInTurn = new Map<StreamCall, number>();
 let streamsBefore = 0;
@@ -41,7 +43,8 @@ export class StreamCall implements ServerStream {
   #isEnded = false;
   /** Whether the client stopped within a message. */
   #isBroken = false;
-  #isOver = false;
+  /** Null until the call is over. */
+  #status: Status | null = null;
 
   constructor(
     exchange: Exchange,
@@ -57,7 +60,7 @@ export class StreamCall implements ServerStream {
     this.#waiting = new WaitingMessages(room, (error) => this.#evict(error));
     exchange.listener = {
       message: (bytes) => {
-        if (this.#isOver) return;
+        if (this.#status !== null) return;
         this.#waiting.add(bytes);
         this.#next();
       },
@@ -69,7 +72,7 @@ export class StreamCall implements ServerStream {
       },
       drained: () => this.#handler?.drained(),
       closed: () => {
-        this.#end(CODE.cancelled);
+        this.#end(CANCELLED);
         this.#closeHandler();
         onClosed();
       },
@@ -78,7 +81,7 @@ export class StreamCall implements ServerStream {
   }
 
   send(message: Message): boolean {
-    return this.#isOver || this.#exchange.send(message);
+    return this.#status !== null || this.#exchange.send(message);
   }
 
   queuedBytes(): number {
@@ -86,7 +89,8 @@ export class StreamCall implements ServerStream {
   }
 
   finish(status: Status): void {
-    if (!this.#end(status.code)) return;
+    if (!this.#end(status)) return;
+    this.#waiting.dropRest();
     this.#exchange.ignoreRest();
     this.#exchange.finish(status);
   }
@@ -101,7 +105,7 @@ export class StreamCall implements ServerStream {
     const handler = this.#handler;
     this.#handler = null;
     this.#waiting.clear();
-    handler?.closed();
+    handler?.closed(this.#status ?? CANCELLED);
   }
 
   #deadline(timeoutMs: number | null): NodeJS.Timeout | null {
@@ -120,11 +124,11 @@ export class StreamCall implements ServerStream {
   }
 
   /** Returns true the first time only. */
-  #end(code: Code): boolean {
-    if (this.#isOver) return false;
-    this.#isOver = true;
+  #end(status: Status): boolean {
+    if (this.#status !== null) return false;
+    this.#status = status;
     if (this.#timer !== null) clearTimeout(this.#timer);
-    this.#onEnd(code);
+    this.#onEnd(status.code);
     return true;
   }
 
@@ -132,17 +136,17 @@ export class StreamCall implements ServerStream {
   #next(): void {
     const handler = this.#handler;
     if (handler === null || this.#isHandling) return;
-    while (!this.#isOver) {
+    while (this.#status === null) {
       const message = this.#waiting.take();
       if (message === undefined) return this.#onAllHandled(handler);
-      let taken: void | Promise<void>;
       try {
-        taken = handler.message(message);
+        const taken = handler.message(message);
+        if (taken !== undefined) return this.#wait(taken);
       } catch (error) {
-        return this.finish(statusOf(error));
+        this.finish(statusOf(error));
       }
-      if (taken !== undefined) return this.#wait(taken);
     }
+    this.#waiting.clear();
   }
 
   #wait(taken: Promise<void>): void {
@@ -158,7 +162,10 @@ export class StreamCall implements ServerStream {
         if (hasRoomInTurn(this)) goOn();
         else setImmediate(goOn);
       },
-      (error: unknown) => this.finish(statusOf(error)),
+      (error: unknown) => {
+        this.finish(statusOf(error));
+        goOn();
+      },
     );
   }
 

@@ -45,8 +45,8 @@ export type StreamHandler = {
   end(): void;
   /** The waiting messages have been sent. */
   drained(): void;
-  /** The stream has ended for any reason. This is the last call. */
-  closed(): void;
+  /** The stream has ended for any reason; with `cancelled` if its client has left. This is the last call. */
+  closed(status?: Status): void;
 };
 
 /** A response that may be larger than memory: each piece is made when the client has room for it. */

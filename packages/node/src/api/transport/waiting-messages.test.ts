@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { typeOf } from "../codec.ts";
 import { serve } from "../testing/serve.ts";
-import { framed } from "./frames.ts";
+import { framed, HEAD_BYTES } from "./frames.ts";
 import { WaitingMessages, waitingRoom } from "./waiting-messages.ts";
 
 const KIB = 1024;
@@ -15,7 +15,7 @@ const REFUSED = "8 etcdserver: too many requests";
 const REQUEST = typeOf("etcdserverpb.WatchRequest");
 
 test("waiting messages come out one by one and in order, whenever they are taken", () => {
-  const step = fc.oneof(fc.constantFrom("take", 0, 1, 20_000), fc.nat(400));
+  const step = fc.oneof(fc.constant("take"), fc.oneof(fc.constantFrom(0, 1, 4_092, 4_093, 20_000), fc.nat(400)));
   fc.assert(
     fc.property(fc.array(step, { maxLength: 300, size: "max" }), (steps) => {
       const messages = new WaitingMessages(waitingRoom(Infinity), () => undefined);
@@ -49,6 +49,42 @@ test("a message keeps its room until the next one is asked for, and the oldest s
   expect(evicted).toEqual([]);
   handling("third");
   expect(evicted).toEqual(["first"]);
+});
+
+test("a stream whose handler gets on loses its room after one that is stuck, whatever that has got since", () => {
+  const room = waitingRoom(250 * KIB);
+  const evicted: string[] = [];
+  const [reading, stuck, last] = ["reading", "stuck", "last"].map(
+    (name) => new WaitingMessages(room, () => void evicted.push(name)),
+  );
+  const add = (messages: WaitingMessages | undefined, kib: number): void => {
+    for (let count = 0; count < 10 * kib; count++) messages?.add(Buffer.alloc(98));
+  };
+  add(reading, 100);
+  add(stuck, 50);
+  for (let count = 0; count < 100; count++) reading?.take();
+  add(stuck, 50);
+  add(last, 100);
+  expect(evicted).toEqual(["stuck"]);
+});
+
+test("a stream with less than 4 KiB left needs no room, whatever it had before", () => {
+  const lengths = fc.array(fc.oneof(fc.nat(40), fc.nat(5 * KIB), fc.constant(20 * KIB)), {
+    maxLength: 400,
+    size: "max",
+  });
+  fc.assert(
+    fc.property(lengths, fc.array(fc.nat(2 * KIB), { minLength: 1 }), (before, wanted) => {
+      let bytes = 0;
+      const left = wanted.filter((length) => (bytes += HEAD_BYTES + length) < 4 * KIB);
+      const room = waitingRoom(1);
+      const messages = new WaitingMessages(room, () => expect.unreachable());
+      for (const length of [...before, ...left]) messages.add(Buffer.alloc(length));
+      for (let count = 0; count <= before.length; count++) messages.take();
+      new WaitingMessages(room, () => undefined).add(Buffer.alloc(100 * KIB));
+      expect(messages.take()?.length).toBe(left[1]);
+    }),
+  );
 });
 
 type Form = { readonly path: string; readonly type: string; readonly create: (keyBytes: number) => Buffer };

@@ -1,48 +1,101 @@
+import { Queue } from "../../queue.ts";
 import { ArrivalRoom } from "./arrival-room.ts";
-import { framed, HEAD_BYTES } from "./frames.ts";
-import { PartialRequest } from "./partial-request.ts";
+import type { Tenant } from "./arrival-room.ts";
 
-/** For the waiting messages of all streams. It refuses none: the streams that have got nothing new for longest lose their room. */
+/** Short messages share a block of this size, since a buffer for each would take more of the heap than they have bytes. */
+const BLOCK_BYTES = 4 * 1024;
+/** So much needs no room. Messages that would fit into one block together never take more. */
+const FREE_BYTES = 2 * BLOCK_BYTES;
+const LENGTH_BYTES = 4;
+
+/** Whole messages, each after its length. */
+type Block = { readonly bytes: Buffer; start: number; end: number };
+
+/** For the waiting messages of all streams. It refuses none: the streams whose handlers have been stuck for longest lose their room. */
 export function waitingRoom(bytes: number): ArrivalRoom {
   return new ArrivalRoom(bytes, 0);
 }
 
-/**
- * The messages of a stream that its handler has not finished. They wait in gRPC's frames in one buffer, since a buffer for each would
- * take more of the heap than a short message has bytes.
- */
-export class WaitingMessages {
-  readonly #frames: PartialRequest;
-  /** The place of the next frame. */
-  #at = 0;
+/** The messages of a stream that its handler has not finished. */
+export class WaitingMessages implements Tenant {
+  readonly #room: ArrivalRoom;
+  readonly #onEvicted: (error: Error) => void;
+  readonly #blocks = new Queue<Block>();
+  #last: Block | undefined;
+  /** The memory of all blocks, and of those that the handler has finished. */
+  #bytes = 0;
+  #doneBytes = 0;
 
   /**
    * @param room made by `waitingRoom`
-   * @param evict ends the call, when its messages have lost their room
+   * @param onEvicted ends the call, when its messages have lost their room
    */
-  constructor(room: ArrivalRoom, evict: (error: Error) => void) {
-    this.#frames = new PartialRequest(room, evict);
+  constructor(room: ArrivalRoom, onEvicted: (error: Error) => void) {
+    this.#room = room;
+    this.#onEvicted = onEvicted;
   }
 
+  /** Copies the message, since it would keep all that was read with it in memory. */
   add(message: Uint8Array): void {
-    const frame = framed(message);
-    this.#frames.add(frame, 2 * this.#frames.length + frame.length);
+    const block = this.#blockFor(LENGTH_BYTES + message.length);
+    const at = block.bytes.writeUInt32BE(message.length, block.end);
+    block.bytes.set(message, at);
+    block.end = at + message.length;
   }
 
-  /** The next message. All keep their room until this finds none, since a handler may hold the last one for long. */
+  /** The next message. The one before it has kept its room until now, since a handler may hold it for long. */
   take(): Uint8Array | undefined {
-    if (this.#at === this.#frames.length) {
-      this.clear();
-      return undefined;
+    let block = this.#blocks.first;
+    if (block !== undefined && block.start === block.end) {
+      this.#blocks.take();
+      if (block === this.#last) this.#last = undefined;
+      this.#doneBytes += block.bytes.length;
+      this.#resize(this.#bytes - block.bytes.length);
+      block = this.#blocks.first;
     }
-    const { bytes } = this.#frames;
-    const start = this.#at + HEAD_BYTES;
-    this.#at = start + bytes.readUInt32BE(this.#at + 1);
-    return bytes.subarray(start, this.#at);
+    if (block === undefined) return undefined;
+    const at = block.start + LENGTH_BYTES;
+    block.start = at + block.bytes.readUInt32BE(block.start);
+    return block.bytes.subarray(at, block.start);
+  }
+
+  /** Drops all messages. The one that was taken last keeps its room until `clear`. */
+  dropRest(): void {
+    this.#dropAllBut(this.#blocks.first?.bytes.length ?? 0);
   }
 
   clear(): void {
-    this.#at = 0;
-    this.#frames.clear();
+    this.#dropAllBut(0);
+  }
+
+  evict(error: Error): void {
+    this.clear();
+    this.#onEvicted(error);
+  }
+
+  #dropAllBut(heldBytes: number): void {
+    this.#blocks.clear();
+    this.#last = undefined;
+    this.#resize(heldBytes);
+  }
+
+  #blockFor(length: number): Block {
+    const last = this.#last;
+    if (last !== undefined && last.end + length <= last.bytes.length) return last;
+    // Most messages come alone and are handled at once. Node's pool is fastest for these, and would waste memory on the others.
+    const bytes =
+      last === undefined ? Buffer.allocUnsafe(length) : Buffer.allocUnsafeSlow(Math.max(length, BLOCK_BYTES));
+    const block = { bytes, start: 0, end: 0 };
+    this.#blocks.add(block);
+    this.#last = block;
+    this.#resize(this.#bytes + bytes.length);
+    return block;
+  }
+
+  #resize(bytes: number): void {
+    const wasInRoom = this.#bytes > FREE_BYTES;
+    this.#bytes = bytes;
+    if (bytes > FREE_BYTES) this.#room.hold(this, bytes, this.#doneBytes);
+    else if (wasInRoom) this.#room.release(this);
   }
 }
