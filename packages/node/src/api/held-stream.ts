@@ -29,9 +29,9 @@ export function heldStream(
     drained() {
       handler?.drained();
     },
-    closed() {
+    closed(status) {
       isOver = true;
-      handler?.closed();
+      handler?.closed(status);
     },
   };
 }

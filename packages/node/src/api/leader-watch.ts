@@ -48,9 +48,9 @@ export class LeaderWatch {
       const begin = (): StreamHandler => method.open(stream, context);
       const handler =
         this.#isCurrent && this.#backend.leader !== null ? this.#opened(stream, begin) : this.#held(stream, begin);
-      const closed = (): void => {
+      const closed: StreamHandler["closed"] = (status) => {
         this.#streams.delete(stream);
-        handler.closed();
+        handler.closed(status);
       };
       return { ...handler, closed };
     };

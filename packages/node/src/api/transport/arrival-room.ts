@@ -5,7 +5,7 @@
 
 import { MemberError } from "../../server/backend.ts";
 
-/** A request that has advanced by less than this counts as stalled, so that single bytes can't keep its room. */
+/** A request that has grown by less than this counts as stalled, so that single bytes can't keep its room. */
 const PROGRESS_BYTES = 4 * 1024;
 
 /** A request, as the room sees it. */
@@ -13,8 +13,8 @@ export type Tenant = { evict(error: Error): void };
 
 type Share = {
   bytes: number;
-  /** How far the request was when it last made progress, and the time of that. */
-  readonly doneBytes: number;
+  /** The request's length when it last made progress, and the time of that. */
+  readonly arrivedBytes: number;
   readonly atMs: number;
 };
 
@@ -37,14 +37,14 @@ export class ArrivalRoom {
   }
 
   /**
-   * Sets the room of a request to `bytes`, now that it has advanced to `doneBytes`.
+   * Sets the room of a request to `bytes`, now that `arrivedBytes` of it are there.
    *
    * @throws MemberError `tooManyRequests` if the room is full
    */
-  hold(tenant: Tenant, bytes: number, doneBytes: number): void {
+  hold(tenant: Tenant, bytes: number, arrivedBytes: number): void {
     let share = this.#shares.get(tenant);
-    if (share === undefined || doneBytes - share.doneBytes >= PROGRESS_BYTES) {
-      share = { bytes: share?.bytes ?? 0, doneBytes, atMs: this.#now() };
+    if (share === undefined || arrivedBytes - share.arrivedBytes >= PROGRESS_BYTES) {
+      share = { bytes: share?.bytes ?? 0, arrivedBytes, atMs: this.#now() };
       this.#shares.delete(tenant);
       this.#shares.set(tenant, share);
     }

@@ -15,7 +15,6 @@ import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
 import type { Gateway, Http1Server } from "../gateway/index.ts";
 import { Crowd } from "../crowd.ts";
-import type { ArrivalRoom } from "./arrival-room.ts";
 import { CallRoom } from "./call-room.ts";
 import { timeoutMsOf } from "./deadline.ts";
 import type { Exchange, Work } from "./exchange.ts";
@@ -33,7 +32,7 @@ import { StreamCall } from "./stream-call.ts";
 import type { CallContext, Method, Transport, TransportOptions } from "./transport.ts";
 import { UnaryCall } from "./unary-call.ts";
 import { UnreadRoom } from "./unread-room.ts";
-import { waitingRoom } from "./waiting-messages.ts";
+import { WaitingRoom } from "./waiting-room.ts";
 import { contextOf, refusalOf, statusOnly } from "./wire.ts";
 
 /** How much a client may send before it has to wait: in one stream, and on a whole connection. */
@@ -89,7 +88,7 @@ class GrpcServer implements Transport {
   readonly #streams = new Set<StreamCall>();
   readonly #callRoom: CallRoom;
   readonly #unreadRoom: UnreadRoom;
-  readonly #waitingRoom: ArrivalRoom;
+  readonly #waitingRoom: WaitingRoom;
   #gateway: Promise<LoadedGateway> | null = null;
   #isClosing = false;
 
@@ -97,7 +96,7 @@ class GrpcServer implements Transport {
     this.#options = options;
     this.#callRoom = new CallRoom(options.crowd ?? new Crowd(Infinity));
     this.#unreadRoom = options.unreadRoom ?? new UnreadRoom(Infinity);
-    this.#waitingRoom = waitingRoom(options.waitingBytes ?? Infinity);
+    this.#waitingRoom = new WaitingRoom(options.waitingBytes ?? Infinity);
     this.#tlsServer = options.tls === null ? null : this.#tlsServerOf(options.tls);
   }
 

@@ -4,9 +4,9 @@ import type { Status } from "../status.ts";
 import type { Exchange } from "./exchange.ts";
 import { StreamCall } from "./stream-call.ts";
 import type { CallContext, StreamMethod } from "./transport.ts";
-import { waitingRoom } from "./waiting-messages.ts";
+import { WaitingRoom } from "./waiting-room.ts";
 
-const room = waitingRoom(Infinity);
+const room = new WaitingRoom(Infinity);
 
 test("a burst of messages is handled in order over several turns, and no more are read until it is", async () => {
   const handled: number[] = [];
@@ -51,7 +51,7 @@ test("the bursts of many streams share the room in a turn evenly", async () => {
 
 /** Streams whose handlers don't finish their first message by themselves, in a room for 250,000 bytes. */
 function stuckStreams() {
-  const [shared, events] = [waitingRoom(250_000), [] as string[]];
+  const [shared, events] = [new WaitingRoom(250_000), [] as string[]];
   const nothing = (): void => undefined;
   const open = (name: string, lengths = [100_000]) => {
     const note = (event: string) => (status?: Status) => void events.push(`${name} ${event} ${status?.code}`);

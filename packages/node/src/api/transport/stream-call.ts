@@ -3,11 +3,11 @@
 import { statusOf } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
-import type { ArrivalRoom } from "./arrival-room.ts";
 import type { Exchange } from "./exchange.ts";
 import type { CallContext, Message, ServerStream, StreamHandler, StreamMethod } from "./transport.ts";
 import type { CallOptions } from "./unary-call.ts";
 import { WaitingMessages } from "./waiting-messages.ts";
+import type { WaitingRoom } from "./waiting-room.ts";
 
 /** After so many messages of all streams together, the rest waits for the next turn. */
 const SLICE_MESSAGES = 256;
@@ -51,7 +51,7 @@ export class StreamCall implements ServerStream {
     method: StreamMethod,
     context: CallContext,
     options: CallOptions,
-    room: ArrivalRoom,
+    room: WaitingRoom,
     onClosed: () => void,
   ) {
     this.#exchange = exchange;

@@ -8,7 +8,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { typeOf } from "../codec.ts";
 import { serve } from "../testing/serve.ts";
 import { framed, HEAD_BYTES } from "./frames.ts";
-import { WaitingMessages, waitingRoom } from "./waiting-messages.ts";
+import { WaitingMessages } from "./waiting-messages.ts";
+import { WaitingRoom } from "./waiting-room.ts";
 
 const KIB = 1024;
 const REFUSED = "8 etcdserver: too many requests";
@@ -18,7 +19,7 @@ test("waiting messages come out one by one and in order, whenever they are taken
   const step = fc.oneof(fc.constant("take"), fc.oneof(fc.constantFrom(0, 1, 4_092, 4_093, 20_000), fc.nat(400)));
   fc.assert(
     fc.property(fc.array(step, { maxLength: 300, size: "max" }), (steps) => {
-      const messages = new WaitingMessages(waitingRoom(Infinity), () => undefined);
+      const messages = new WaitingMessages(new WaitingRoom(Infinity), () => undefined);
       const expected: Buffer[] = [];
       const take = (): void => expect(messages.take()?.toString()).toBe(expected.shift()?.toString());
       for (const [at, length] of steps.entries()) {
@@ -36,7 +37,7 @@ test("waiting messages come out one by one and in order, whenever they are taken
 });
 
 test("a message keeps its room until the next one is asked for, and the oldest streams lose theirs first", () => {
-  const room = waitingRoom(250 * KIB);
+  const room = new WaitingRoom(250 * KIB);
   const evicted: string[] = [];
   const handling = (name: string) => {
     const messages = new WaitingMessages(room, () => void evicted.push(name));
@@ -51,21 +52,50 @@ test("a message keeps its room until the next one is asked for, and the oldest s
   expect(evicted).toEqual(["first"]);
 });
 
-test("a stream whose handler gets on loses its room after one that is stuck, whatever that has got since", () => {
-  const room = waitingRoom(250 * KIB);
-  const evicted: string[] = [];
-  const [reading, stuck, last] = ["reading", "stuck", "last"].map(
-    (name) => new WaitingMessages(room, () => void evicted.push(name)),
-  );
-  const add = (messages: WaitingMessages | undefined, kib: number): void => {
-    for (let count = 0; count < 10 * kib; count++) messages?.add(Buffer.alloc(98));
+/** Streams that share a room of 250 KiB. Each begins with a short message, which its handler holds. */
+function sharing() {
+  const [room, evicted] = [new WaitingRoom(250 * KIB), [] as string[]];
+  const open = (name: string) => {
+    const messages = new WaitingMessages(room, () => void evicted.push(name));
+    const add = (kib: number): void => {
+      for (let count = 0; count < kib && !evicted.includes(name); count++) messages.add(Buffer.alloc(KIB - 4));
+    };
+    messages.add(Buffer.alloc(1));
+    messages.take();
+    return { add, messages };
   };
-  add(reading, 100);
-  add(stuck, 50);
-  for (let count = 0; count < 100; count++) reading?.take();
-  add(stuck, 50);
-  add(last, 100);
+  return { open, evicted };
+}
+
+test.for([
+  ["another stream", 100, 100],
+  ["the stuck one itself", 200, 0],
+] as const)(
+  "a stream whose handler gets on stays, and a stuck one ends, when %s needs room",
+  ([, stuckKib, lastKib]) => {
+    const { open, evicted } = sharing();
+    const [reading, stuck] = [open("reading"), open("stuck")];
+    reading.add(100);
+    reading.messages.take();
+    stuck.add(stuckKib);
+    open("last").add(lastKib);
+    expect(evicted).toEqual(["stuck"]);
+  },
+);
+
+test("a stream that had nothing to do does not count as stuck", () => {
+  const { open, evicted } = sharing();
+  const idle = open("idle");
+  idle.messages.take();
+  open("stuck").add(100);
+  idle.messages.add(Buffer.alloc(200 * KIB));
   expect(evicted).toEqual(["stuck"]);
+});
+
+test("a full room is emptied by an eighth", () => {
+  const { open, evicted } = sharing();
+  for (let stream = 0; stream < 21; stream++) open(`${stream}`).add(12);
+  expect(evicted).toEqual(["0", "1", "2"]);
 });
 
 test("a stream with less than 4 KiB left needs no room, whatever it had before", () => {
@@ -77,7 +107,7 @@ test("a stream with less than 4 KiB left needs no room, whatever it had before",
     fc.property(lengths, fc.array(fc.nat(2 * KIB), { minLength: 1 }), (before, wanted) => {
       let bytes = 0;
       const left = wanted.filter((length) => (bytes += HEAD_BYTES + length) < 4 * KIB);
-      const room = waitingRoom(1);
+      const room = new WaitingRoom(1);
       const messages = new WaitingMessages(room, () => expect.unreachable());
       for (const length of [...before, ...left]) messages.add(Buffer.alloc(length));
       for (let count = 0; count <= before.length; count++) messages.take();

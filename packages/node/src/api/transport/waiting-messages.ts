@@ -1,6 +1,5 @@
 import { Queue } from "../../queue.ts";
-import { ArrivalRoom } from "./arrival-room.ts";
-import type { Tenant } from "./arrival-room.ts";
+import type { Waiter, WaitingRoom } from "./waiting-room.ts";
 
 /** Short messages share a block of this size, since a buffer for each would take more of the heap than they have bytes. */
 const BLOCK_BYTES = 4 * 1024;
@@ -11,32 +10,25 @@ const LENGTH_BYTES = 4;
 /** Whole messages, each after its length. */
 type Block = { readonly bytes: Buffer; start: number; end: number };
 
-/** For the waiting messages of all streams. It refuses none: the streams whose handlers have been stuck for longest lose their room. */
-export function waitingRoom(bytes: number): ArrivalRoom {
-  return new ArrivalRoom(bytes, 0);
-}
-
 /** The messages of a stream that its handler has not finished. */
-export class WaitingMessages implements Tenant {
-  readonly #room: ArrivalRoom;
+export class WaitingMessages implements Waiter {
+  stuckSince = 0;
+  readonly #room: WaitingRoom;
   readonly #onEvicted: (error: Error) => void;
   readonly #blocks = new Queue<Block>();
   #last: Block | undefined;
-  /** The memory of all blocks, and of those that the handler has finished. */
+  /** The memory of all blocks. */
   #bytes = 0;
-  #doneBytes = 0;
 
-  /**
-   * @param room made by `waitingRoom`
-   * @param onEvicted ends the call, when its messages have lost their room
-   */
-  constructor(room: ArrivalRoom, onEvicted: (error: Error) => void) {
+  /** @param onEvicted ends the call, when its messages have lost their room */
+  constructor(room: WaitingRoom, onEvicted: (error: Error) => void) {
     this.#room = room;
     this.#onEvicted = onEvicted;
   }
 
   /** Copies the message, since it would keep all that was read with it in memory. */
   add(message: Uint8Array): void {
+    if (this.#blocks.isEmpty) this.stuckSince = this.#room.now();
     const block = this.#blockFor(LENGTH_BYTES + message.length);
     const at = block.bytes.writeUInt32BE(message.length, block.end);
     block.bytes.set(message, at);
@@ -49,11 +41,11 @@ export class WaitingMessages implements Tenant {
     if (block !== undefined && block.start === block.end) {
       this.#blocks.take();
       if (block === this.#last) this.#last = undefined;
-      this.#doneBytes += block.bytes.length;
       this.#resize(this.#bytes - block.bytes.length);
       block = this.#blocks.first;
     }
     if (block === undefined) return undefined;
+    this.stuckSince = this.#room.now();
     const at = block.start + LENGTH_BYTES;
     block.start = at + block.bytes.readUInt32BE(block.start);
     return block.bytes.subarray(at, block.start);
@@ -95,7 +87,7 @@ export class WaitingMessages implements Tenant {
   #resize(bytes: number): void {
     const wasInRoom = this.#bytes > FREE_BYTES;
     this.#bytes = bytes;
-    if (bytes > FREE_BYTES) this.#room.hold(this, bytes, this.#doneBytes);
+    if (bytes > FREE_BYTES) this.#room.hold(this, bytes);
     else if (wasInRoom) this.#room.release(this);
   }
 }
