@@ -63,6 +63,26 @@ export function decode(given: Uint8Array, from = 0, before: number = given.lengt
 }
 
 /**
+ * The reverse of `encodeSeries`, for the bytes from `from` up to, but not including, `before`.
+ *
+ * @throws CodecError if it did not write them for `count` values
+ */
+export function decodeSeries(given: Uint8Array, from: number, before: number, count: number): readonly Plain[] {
+  begin(given, from, before);
+  try {
+    const all: Plain[] = [];
+    while (all.length < count) {
+      values = 0;
+      all.push(readValue(0));
+    }
+    if (at !== end) throw fault("there are bytes after the last value");
+    return all;
+  } finally {
+    finish();
+  }
+}
+
+/**
  * Decodes the values that follow one another in the first `length` bytes. They are a part of a larger value, and `known` has the names
  * of the fields before them.
  *

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Plain } from "@quorate/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CodecError, decode, DEPTH_MAX, encode, VALUES_MAX } from "./codec.ts";
+import { CodecError, decode, decodeSeries, DEPTH_MAX, encode, encodeSeries, VALUES_MAX } from "./codec.ts";
 
 const text = fc.oneof(
   fc.string({ unit: "grapheme", maxLength: 80 }),
@@ -222,4 +222,26 @@ test("any bytes are decoded or rejected, and a decoded value can be encoded agai
     }),
     { numRuns: 5_000 },
   );
+});
+
+test("a series is read as it was written, and ends with the value that makes it long enough", () => {
+  const property = fc.property(fc.array(plain, { minLength: 1 }), fc.integer({ min: 5, max: 500 }), (all, enough) => {
+    const { bytes, count } = encodeSeries(all, enough, 4);
+    expectSame(decodeSeries(bytes, 4, bytes.length, count), all.slice(0, count));
+    expect(count === all.length || bytes.length >= enough).toBe(true);
+    expect(encodeSeries(all.slice(0, count - 1), Infinity, 4).bytes.length).toBeLessThan(enough);
+    for (const wrong of [count - 1, count + 1])
+      expect(() => decodeSeries(bytes, 4, bytes.length, wrong)).toThrow(CodecError);
+  });
+  fc.assert(property);
+});
+
+test("a series of one value has the bytes of that value", () => {
+  fc.assert(fc.property(plain, (value) => encodeSeries([value], 1).bytes.equals(encode(value))));
+});
+
+test("each value of a series may have as many parts as one alone", () => {
+  const full = Array.from({ length: VALUES_MAX - 1 }, () => null);
+  const { bytes, count } = encodeSeries([[null], full], Infinity);
+  expectSame(decodeSeries(bytes, 0, bytes.length, count), [[null], full]);
 });

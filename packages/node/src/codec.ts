@@ -27,7 +27,7 @@ import type { Form, Stretch } from "./codec-stretches.ts";
 import { isList } from "@quorate/core/plain";
 
 export { CodecError, DEPTH_MAX, VALUES_MAX } from "./codec-format.ts";
-export { decode, decodeShared } from "./codec-reader.ts";
+export { decode, decodeSeries, decodeShared } from "./codec-reader.ts";
 export type { Fields } from "./codec-fields.ts";
 export { EncodedItem, itemsOf } from "./codec-items.ts";
 export type { Form } from "./codec-stretches.ts";
@@ -72,11 +72,29 @@ let nameCount = 0;
  * @throws CodecError if it is not plain, or nested more than `DEPTH_MAX` deep, or has more than `VALUES_MAX` parts
  */
 export function encode(value: Plain, reserved = 0): Buffer {
-  begin();
-  makeRoom(reserved);
-  while (end < reserved) scratch[end++] = 0;
+  begin(reserved);
   writeValue(value, 0);
   return written();
+}
+
+/**
+ * Like `encode`, for the first `count` of `all`, one after the other: until there are `bytesEnough`. They share the names of their
+ * fields, but the limits count for each alone.
+ */
+export function encodeSeries(
+  all: readonly Plain[],
+  bytesEnough: number,
+  reserved = 0,
+): { readonly bytes: Buffer; readonly count: number } {
+  begin(reserved);
+  let count = 0;
+  for (const value of all) {
+    values = 0;
+    writeValue(value, 0);
+    count += 1;
+    if (end >= bytesEnough) break;
+  }
+  return { bytes: written(), count };
 }
 
 /**
@@ -142,8 +160,10 @@ function copyStretch({ text, names: of, namesBefore, namesAfter }: Stretch): voi
   for (const name of of.slice(namesBefore, namesAfter)) numberName(nameOf(name));
 }
 
-function begin(): void {
+function begin(reserved = 0): void {
   end = 0;
+  makeRoom(reserved);
+  while (end < reserved) scratch[end++] = 0;
   values = 0;
   call += 1;
   nameCount = 0;

@@ -17,6 +17,7 @@ test.each([
   ["raft-4", "raft"],
   ["raft-4-layout-4", "raft"],
   ["raft-4-layout-5", "raft"],
+  ["raft-4-layout-6", "raft"],
   ["zab-1", "zab"],
 ])("%s, left by a member that was killed", async (format, protocol) => {
   const released = readReleased(join(import.meta.dirname, `testing/released/${format}.json`));

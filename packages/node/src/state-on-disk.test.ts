@@ -6,6 +6,7 @@ import { runInNewContext } from "node:vm";
 import { afterEach, expect, test, vi } from "vitest";
 import { crashed } from "./storage/harness.ts";
 import { readContents } from "./storage/contents.ts";
+import { lastRemovals } from "./storage/log-records.ts";
 import type { Contents } from "./storage/contents.ts";
 import { keyCountOf, revisionOf } from "./store/index.ts";
 import { del, put } from "./store/testing/requests.ts";
@@ -88,9 +89,9 @@ test("a member without others stops with few entries on its disk, whenever it ha
   // The stop itself would not wait for a slow disk.
   await cluster.node("m1").member.cutBeforeStop();
   await cluster.stop("m1");
-  const { head, left } = readContents(cluster.optionsOf("m1").dataDir)?.written ?? expect.unreachable();
+  const { head, log } = readContents(cluster.optionsOf("m1").dataDir)?.written ?? expect.unreachable();
   expect(head.lastIndex - head.before).toBeLessThan(5_000);
-  expect(left).toBeNull();
+  expect(lastRemovals(log)).toEqual([]);
   const again = await cluster.run("m1");
   expect([keyCountOf(again.member.store()), valueAt(again, "key 1999")]).toEqual([6_000, "b".repeat(300)]);
 });

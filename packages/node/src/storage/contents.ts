@@ -1,21 +1,22 @@
 /** Reads the content of a directory in one pass, and checks that each record's checksum is right and that none is missing. */
 
-import { log } from "@quorate/core";
-import type { Log, Plain } from "@quorate/core";
+import type { Plain } from "@quorate/core";
 import * as z from "zod";
 import { REPLACING_ANY } from "../replacing.ts";
-import type { Span } from "./difference.ts";
 import { corrupt, StorageError } from "./error.ts";
 import { readRecords } from "./file-check.ts";
 import { Overlay } from "./journal/overlay.ts";
 import { demandNoJournals, readJournals } from "./journal/read.ts";
 import type { Journals } from "./journal/read.ts";
-import { describe, nameOf, readPageHead, unseal } from "./record.ts";
+import { LogReader } from "./log-reader.ts";
+import type { LogBounds } from "./log-reader.ts";
+import type { HeldLog } from "./log-records.ts";
+import { describe, nameOf, readPageHead, unseal, unsealEntries } from "./record.ts";
 import type { PageHead, RecordName } from "./record.ts";
 import type { Cell } from "./tree-walk.ts";
 
 /** The version of a directory's layout, stored in `Marker`. */
-export const STORE_VERSION = 5;
+export const STORE_VERSION = 6;
 /** This version had no journals, and is otherwise the same. */
 const WITHOUT_JOURNALS = 1;
 /** This version had no pages. The programs that wrote it check this number first, and refuse a later one with advice. */
@@ -24,6 +25,15 @@ const WITHOUT_PAGES = 2;
 const WITHOUT_SHARED_CHUNKS = 3;
 /** This version had the same records, but the store's history in them had no segments. */
 const WITHOUT_SEGMENTS = 4;
+/** In this version each entry of the log had a record of its own. */
+const WITHOUT_SHARED_RECORDS = 5;
+const EARLIER_VERSIONS: readonly number[] = [
+  WITHOUT_JOURNALS,
+  WITHOUT_PAGES,
+  WITHOUT_SHARED_CHUNKS,
+  WITHOUT_SEGMENTS,
+  WITHOUT_SHARED_RECORDS,
+];
 
 /**
  * The formats of protocols that deliver commands before they write them to the log, since their consensus remembers them anyway. A
@@ -39,17 +49,12 @@ export type Marker = {
   readonly memberId: string;
 };
 
-type HeadRecord = {
+type HeadRecord = LogBounds & {
   readonly head: Plain;
-  /** The index before the log's first entry. The log's bounds are stored here so that records lost at its end are noticed. */
-  readonly before: number;
-  readonly lastIndex: number;
   /** The snapshot's number, which is also in the snapshot's head record, or null if there is none. */
   readonly snapshot: number | null;
   /** The highest index known to be committed. */
   readonly committed: number;
-  /** The index of the first existing entry. Those up to `before` no longer count, and are removed a few at a time. */
-  readonly oldest: number | null;
 };
 
 /** The snapshot's head. `chunks` contains the ids of its chunks and pages. */
@@ -95,9 +100,7 @@ export type Contents = {
   readonly unlistedChunks: readonly number[];
   readonly written: {
     readonly head: HeadRecord;
-    readonly log: Log<Plain>;
-    /** Entries before the log's first that are still to be removed. */
-    readonly left: Span | null;
+    readonly log: HeldLog;
     readonly snapshot: SnapshotRecord | null;
     readonly checkpoint: CheckpointRecord | null;
     /** By id: those in the two lists. */
@@ -116,8 +119,8 @@ type Records = {
   readonly chunks: Map<number, Plain>;
   readonly unlistedChunks: number[];
   readonly pages: Map<number, PageHead>;
-  readonly entries: Plain[];
-  left: Span | null;
+  /** Null until the head is read. */
+  log: LogReader | null;
 };
 
 /**
@@ -136,11 +139,9 @@ export function readContents(directory: string): Contents | null {
     chunks: new Map(),
     unlistedChunks: [],
     pages: new Map(),
-    entries: [],
-    left: null,
+    log: null,
   };
   let count = 0;
-  let lastEntry: number | null = null;
   const overlay = new Overlay((cell) => {
     count++;
     const name = nameOf(cell);
@@ -153,14 +154,13 @@ export function readContents(directory: string): Contents | null {
       records.unlistedChunks.push(name.number);
       return;
     }
-    if (name.type === "entry" && isLeftOver(records.head, name.number)) {
-      records.left = { from: records.left?.from ?? name.number, through: name.number };
+    if (name.type === "entries") {
+      // The head has a lower key.
+      if (records.log === null) throw corrupt(directory, `${describe({ type: "head" })} is missing`);
+      records.log.take(name.span, () => opened(directory, name, cell, (of) => unsealEntries(of, name.span)));
       return;
     }
     const value = checkedValue(directory, name, cell);
-    if (name.type === "entry") {
-      lastEntry = checkFollows(directory, records.head, lastEntry, name.number);
-    }
     take(directory, records, name, value);
     // This record comes before all those that journals can change.
     if (name.type === "journal") overlay.lay(records.journals?.operations ?? []);
@@ -168,7 +168,7 @@ export function readContents(directory: string): Contents | null {
   readRecords(directory, (cell) => overlay.take(cell));
   overlay.end();
   if (records.journals !== null) records.journals = { ...records.journals, operations: overlay.changes };
-  const contents = count === 0 ? null : assemble(directory, records, lastEntry);
+  const contents = count === 0 ? null : assemble(directory, records);
   if (records.journals === null) demandNoJournals(directory);
   return contents;
 }
@@ -189,23 +189,6 @@ function opened<T>(directory: string, name: RecordName, cell: Cell, read: (cell:
   return found;
 }
 
-/** Whether an entry was still to be removed, since the log begins after it. */
-function isLeftOver(head: HeadRecord | null, number: number): boolean {
-  return head !== null && head.oldest !== null && number >= head.oldest && number <= head.before;
-}
-
-/** Records are ordered by key, so the entries come after the head. */
-function checkFollows(directory: string, head: HeadRecord | null, last: number | null, number: number): number {
-  if (head === null) throw corrupt(directory, `${describe({ type: "head" })} is missing`);
-  const expected = (last ?? head.before) + 1;
-  if (number > expected) throw corrupt(directory, `${describe({ type: "entry", number: expected })} is missing`);
-  if (number < expected || number > head.lastIndex) {
-    const bounds = `from ${head.before + 1} to ${head.lastIndex}`;
-    throw corrupt(directory, `there is ${describe({ type: "entry", number })}, but the log goes ${bounds}`);
-  }
-  return number;
-}
-
 function take(directory: string, records: Records, name: RecordName, value: Plain): void {
   switch (name.type) {
     case "marker":
@@ -217,6 +200,7 @@ function take(directory: string, records: Records, name: RecordName, value: Plai
       return;
     case "head":
       records.head = parsed(directory, name, headSchema, value);
+      records.log = new LogReader(directory, records.head);
       return;
     case "snapshot":
       records.snapshot = parsed(directory, name, snapshotSchema, value);
@@ -230,9 +214,7 @@ function take(directory: string, records: Records, name: RecordName, value: Plai
       records.chunks.set(name.number, value);
       return;
     case "page":
-    case "entry":
-      records.entries.push(value);
-      return;
+    case "entries":
     case "unknown":
       return;
   }
@@ -240,7 +222,7 @@ function take(directory: string, records: Records, name: RecordName, value: Plai
 
 /** The marker has the lowest key, so other records of an unknown version are never read. */
 function demandVersion(directory: string, found: number): void {
-  if ([WITHOUT_JOURNALS, WITHOUT_PAGES, WITHOUT_SHARED_CHUNKS, WITHOUT_SEGMENTS, STORE_VERSION].includes(found)) return;
+  if (found === STORE_VERSION || EARLIER_VERSIONS.includes(found)) return;
   const mend = `Run the version of quorate that wrote it; or ${REPLACING_ANY}.`;
   const message = `${directory} has the layout version ${found}, but this version reads ${WITHOUT_JOURNALS} to ${STORE_VERSION}. ${mend}`;
   throw new StorageError("otherVersion", message);
@@ -252,8 +234,8 @@ function parsed<T>(directory: string, name: RecordName, schema: z.ZodType<T>, va
   throw corrupt(directory, `${describe(name)} is invalid: ${z.prettifyError(result.error)}`);
 }
 
-function assemble(directory: string, records: Records, lastEntry: number | null): Contents {
-  const { marker, journals, head, pages, unlistedChunks } = records;
+function assemble(directory: string, records: Records): Contents {
+  const { marker, journals, head, log: reader, pages, unlistedChunks } = records;
   if (marker === null) throw corrupt(directory, `${describe({ type: "marker" })} is missing`);
   if ((journals === null) !== (marker.storeVersion === WITHOUT_JOURNALS)) {
     const what = describe({ type: "journal" });
@@ -262,20 +244,16 @@ function assemble(directory: string, records: Records, lastEntry: number | null)
       journals === null ? `${what} is missing` : `there is ${what}, which does not belong to this layout`,
     );
   }
-  if (head === null) {
+  if (head === null || reader === null) {
     if (records.snapshot === null && records.checkpoint === null)
       return { marker, journals, pages, unlistedChunks, written: null };
     throw corrupt(directory, `${describe({ type: "head" })} is missing`);
   }
-  const through = lastEntry ?? head.before;
-  if (through < head.lastIndex) {
-    throw corrupt(directory, `${describe({ type: "entry", number: through + 1 })} is missing`);
-  }
-  const entries = log.append(log.emptyLog<Plain>(head.before), records.entries);
+  const log = reader.end();
   checkLists(directory, head, records);
   if (!WRITING_LATER.includes(marker.format)) checkApplied(directory, head, records);
-  const { left, snapshot, checkpoint, chunks } = records;
-  const written = { head, log: entries, left, snapshot, checkpoint, chunks };
+  const { snapshot, checkpoint, chunks } = records;
+  const written = { head, log, snapshot, checkpoint, chunks };
   return { marker, journals, pages, unlistedChunks, written };
 }
 

@@ -6,17 +6,19 @@ import { describe, expect, test } from "vitest";
 import { dataFile, openDatabase } from "./database.ts";
 import type { Operation } from "./database.ts";
 import { readRecords } from "./file-check.ts";
-import { crashed, formerFrom, inFolder, layout, open } from "./harness.ts";
+import { crashed, entryKey, formerFrom, inFolder, layout, open } from "./harness.ts";
 import type { Durable } from "./harness.ts";
 import type { Storage } from "./storage.ts";
 import { journalFile, SECTORS } from "./journal/files.ts";
 import { SECTOR_BYTES } from "./journal/sectors.ts";
-import { chunkKey, entryKey, HEAD_KEY, JOURNAL_KEY, MARKER_KEY, seal, SNAPSHOT_KEY } from "./record.ts";
+import { chunkKey, entriesKey, HEAD_KEY, JOURNAL_KEY, MARKER_KEY, seal, SNAPSHOT_KEY } from "./record.ts";
 
 const entries = log.append(log.emptyLog(4), ["five", "six", "seven"]);
 const STATE: Durable = { head: { term: 3 }, entries, snapshot: { head: { index: 4 }, chunks: [["a"], ["b"]] } };
 
-/** The keys after `open` and one write of STATE. The snapshot's chunks have the numbers 1 and 2, and it has the number 3. */
+const SHARED_KEY = entriesKey({ from: 6, through: 7 });
+
+/** The keys after STATE was written, at first with only one entry. The snapshot's chunks have the numbers 1 and 2, and it has the number 3. */
 const records = [
   ["the marker record", MARKER_KEY],
   ["the journal record", JOURNAL_KEY],
@@ -25,8 +27,7 @@ const records = [
   ["the record of the snapshot's chunk 1", chunkKey(1)],
   ["the record of the snapshot's chunk 2", chunkKey(2)],
   ["the record of the log's entry 5", entryKey(5)],
-  ["the record of the log's entry 6", entryKey(6)],
-  ["the record of the log's entry 7", entryKey(7)],
+  ["the record of the log's entries 6 to 7", SHARED_KEY],
 ] as const;
 
 /** The error of `open` after records were changed in the database. */
@@ -34,6 +35,7 @@ async function after(change: (bytesOf: (key: Buffer) => Buffer) => readonly Oper
   let said: unknown = null;
   await inFolder(async (directory) => {
     const storage = await open(directory);
+    await storage.write({ ...STATE, entries: log.truncateAfter(entries, 5) });
     await storage.write(STATE);
     await storage.close();
     const found = new Map<string, Buffer>();
@@ -68,7 +70,8 @@ describe("a record", () => {
   });
 
   test.each(records)("lost: %s", async (name, key) => {
-    expect(await after(() => [{ type: "remove", key }])).toEqual(corruptAt(`${name} is missing`));
+    const missing = key === SHARED_KEY ? "the record of the log's entry 6" : name;
+    expect(await after(() => [{ type: "remove", key }])).toEqual(corruptAt(`${missing} is missing`));
   });
 
   test.each(records)("with any single bit flipped: %s", async (name, key) => {
@@ -89,8 +92,13 @@ describe("a record", () => {
   });
 
   test("replaced by another one", async () => {
-    const said = await after((bytesOf) => [{ type: "put", key: entryKey(5), bytes: bytesOf(entryKey(6)) }]);
+    const said = await after((bytesOf) => [{ type: "put", key: entryKey(5), bytes: bytesOf(SHARED_KEY) }]);
     expect(said).toEqual(corruptAt("the log's entry 5 does not match its checksum"));
+  });
+
+  test("with fewer entries than its key says", async () => {
+    const said = await after(() => [{ type: "put", key: SHARED_KEY, bytes: seal(SHARED_KEY, "six") }]);
+    expect(said).toEqual(corruptAt("entries 6 to 7 has the right checksum, but can't be decoded"));
   });
 
   test("of an unknown type", async () => {
@@ -296,7 +304,7 @@ function renameOver(first: string, second: string): void {
 
 test("a directory of another layout version is not read", async () => {
   const said = await after(() => [
-    { type: "put", key: MARKER_KEY, bytes: seal(MARKER_KEY, { storeVersion: 7, more: true }) },
+    { type: "put", key: MARKER_KEY, bytes: seal(MARKER_KEY, { storeVersion: 99, more: true }) },
     { type: "put", key: HEAD_KEY, bytes: Buffer.from("another format") },
   ]);
   expect(said).toMatchObject({ fault: "otherVersion" });

@@ -5,9 +5,8 @@ import { expect, test } from "vitest";
 import { dataFile, openDatabase } from "./database.ts";
 import type { Operation } from "./database.ts";
 import { readRecords } from "./file-check.ts";
-import { inFolder, randomFrom, seedOfRun } from "./harness.ts";
+import { entryKey, inFolder, randomFrom, seedOfRun } from "./harness.ts";
 import { PAGE_HEADER } from "./page-file.ts";
-import { entryKey } from "./record.ts";
 
 const TRANSACTIONS = Number(process.env["QUORATE_TRANSACTIONS"] ?? 150);
 const seed = seedOfRun();

@@ -23,10 +23,13 @@ test("the first write after a start writes no entry again", () => {
     Array.from({ length: 1_000 }, (_, at) => ({ at })),
   );
   const parts = { head: null, log: read, snapshot: null };
-  const { durable, held } = joinedIn("directory", copying, { parts, held: { ...NOTHING_HELD, log: read } });
+  const numbers = { next: () => 1, of: () => [] };
+  const { durable, held } = joinedIn("directory", copying, {
+    parts,
+    held: difference(NOTHING_HELD, parts, numbers, 0).after,
+  });
   expect(durable).toEqual(read);
   if (durable === null) return;
-  const numbers = { next: () => 1, of: () => [] };
   const { operations } = difference(held, copying.split(log.append(durable, [{ at: 1_000 }])), numbers, 0);
   // The new entry, and the head.
   expect(operations).toHaveLength(2);

@@ -38,7 +38,7 @@ export function foundIn(contents: Contents | null, store: PageStore): Found {
   const known = new Map<number, PlainPage>();
   if (written === null)
     return { parts: null, held: NOTHING_HELD, checkpoint: null, unlisted: unlistedIn(contents, known) };
-  const { head, log, left, snapshot, checkpoint, chunks } = written;
+  const { head, log, snapshot, checkpoint, chunks } = written;
   for (const [id, chunk] of chunks) store.foundChunk(id, chunk);
   const chunksOf = (ids: readonly number[]): readonly Plain[] =>
     ids.map((id): Plain => {
@@ -57,8 +57,12 @@ export function foundIn(contents: Contents | null, store: PageStore): Found {
     snapshot === null ? null : { head: snapshot.head, number: snapshot.number, chunks: chunksOf(snapshot.chunks) };
   const saved = checkpoint === null ? null : { applied: checkpoint.applied, chunks: chunksOf(checkpoint.chunks) };
   return {
-    parts: { head: head.head, log, snapshot: held === null ? null : { head: held.head, chunks: held.chunks } },
-    held: { headBytes: seal(HEAD_KEY, head), log, left, snapshot: held },
+    parts: {
+      head: head.head,
+      log: log.entries,
+      snapshot: held === null ? null : { head: held.head, chunks: held.chunks },
+    },
+    held: { headBytes: seal(HEAD_KEY, head), log, snapshot: held },
     checkpoint: saved,
     unlisted: unlistedIn(contents, known),
   };
@@ -82,7 +86,7 @@ export function joinedIn<D>(
 ): { readonly durable: D | null; readonly held: Held } {
   if (parts === null) return { durable: null, held };
   const durable = joined(directory, layout, parts);
-  return { durable, held: { ...held, log: layout.split(durable).log } };
+  return { durable, held: { ...held, log: { ...held.log, entries: layout.split(durable).log } } };
 }
 
 function joined<D>(directory: string, layout: Layout<D>, parts: Parts): D {

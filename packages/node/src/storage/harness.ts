@@ -10,7 +10,7 @@ import { openDatabase } from "./database.ts";
 import type { Operation } from "./database.ts";
 import { readRecords } from "./file-check.ts";
 import type { Layout, SnapshotParts } from "./layout.ts";
-import { nameOf, seal } from "./record.ts";
+import { entriesKey, nameOf, seal, unsealEntries } from "./record.ts";
 import { openStorage } from "./storage.ts";
 import type { Storage, StorageOptions } from "./storage.ts";
 
@@ -69,14 +69,27 @@ export function randomFrom(seed: number): (below: number) => number {
   };
 }
 
-/** Copies `directory` in the layout without journals. */
+/** The key of a record with a single entry. */
+export function entryKey(index: number): Buffer {
+  return entriesKey({ from: index, through: index });
+}
+
+/** Copies `directory` in the layout without journals, in which each entry has a record of its own. */
 export async function formerFrom(directory: string): Promise<string> {
   const former = `${directory}-former`;
   mkdirSync(former);
   const records: Operation[] = [];
   readRecords(directory, (cell) => {
     const { bytes, keyAt, dataAt, end } = cell;
-    const { type } = nameOf(cell);
+    const name = nameOf(cell);
+    if (name.type === "entries") {
+      for (const [at, entry] of (unsealEntries(cell, name.span) ?? []).entries()) {
+        const key = entryKey(name.span.from + at);
+        records.push({ type: "put", key, bytes: seal(key, entry) });
+      }
+      return;
+    }
+    const { type } = name;
     const key = Buffer.from(bytes.subarray(keyAt, dataAt));
     if (type === "journal") return;
     const marker: Plain = { storeVersion: 1, format: "test/1", clusterId: "c1", memberId: "m1" };

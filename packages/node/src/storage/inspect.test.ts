@@ -6,7 +6,7 @@ import { inFolder, open } from "./harness.ts";
 import { inspectStorage } from "./inspect.ts";
 
 const entries = log.append(log.emptyLog(4), ["five", "six"]);
-const marker = { storeVersion: 5, format: "test/1", clusterId: "c1", memberId: "m1" };
+const marker = { storeVersion: 6, format: "test/1", clusterId: "c1", memberId: "m1" };
 
 test("returns a directory's owner and content, and changes nothing", () =>
   inFolder(async (directory) => {

@@ -59,8 +59,8 @@ function soundWith({ marker, written }: Contents, bytes: number): Inspection {
   const { snapshot } = written;
   const contents = {
     head: written.head.head,
-    firstIndex: log.firstIndex(written.log),
-    lastIndex: log.lastIndex(written.log),
+    firstIndex: log.firstIndex(written.log.entries),
+    lastIndex: log.lastIndex(written.log.entries),
     snapshot: snapshot === null ? null : { head: snapshot.head, chunks: snapshot.chunks.length },
   };
   return { type: "sound", bytes, marker, contents };

@@ -6,8 +6,11 @@ import { log } from "@quorate/core";
 import type { Log, Plain } from "@quorate/core";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { crashed, inFolder, layout, open, pageOf } from "./harness.ts";
+import { readContents } from "./contents.ts";
+import { openDatabase } from "./database.ts";
+import { crashed, entryKey, inFolder, layout, open, pageOf } from "./harness.ts";
 import type { Durable } from "./harness.ts";
+import { HEAD_KEY, MARKER_KEY, seal } from "./record.ts";
 
 type Change =
   | { readonly type: "append"; readonly entries: readonly Plain[] }
@@ -211,6 +214,32 @@ describe("a directory", () => {
       const again = await open(directory);
       expect(again.durable?.head).toEqual({ term: 7 });
       await again.close();
+    }));
+
+  test("with a record for each entry, also for obsolete ones, is read and continued in the current layout", () =>
+    inFolder(async (directory) => {
+      await (await open(directory)).close();
+      const marker = { storeVersion: 5, format: "test/1", clusterId: "c1", memberId: "m1" };
+      const head = { head: null, before: 3, lastIndex: 6, snapshot: null, committed: 0, oldest: 2 };
+      const put = (key: Buffer, value: Plain) => ({ type: "put", key, bytes: seal(key, value) }) as const;
+      const database = openDatabase(directory, false);
+      const entries = [2, 3, 4, 5, 6].map((index) => put(entryKey(index), index));
+      await database.commit([put(MARKER_KEY, marker), put(HEAD_KEY, head), ...entries]);
+      await database.close();
+      const storage = await open(directory);
+      const found = storage.durable ?? expect.unreachable();
+      expect(found).toStrictEqual({ ...INITIAL, entries: log.append(log.emptyLog(3), [4, 5, 6]) });
+      const later = { ...found, entries: log.append(log.truncateAfter(found.entries, 5), ["six", "seven"]) };
+      await storage.write(later);
+      await storage.close();
+      const { marker: now, written } = readContents(directory) ?? expect.unreachable();
+      expect([now.storeVersion, written?.log.entries]).toStrictEqual([6, later.entries]);
+      const spans = [
+        { from: 4, through: 4 },
+        { from: 5, through: 5 },
+        { from: 6, through: 7 },
+      ];
+      expect(written?.log.records).toEqual(log.append(log.emptyLog(), spans));
     }));
 
   test("that can't be created is unusable", () =>

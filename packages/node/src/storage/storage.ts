@@ -6,7 +6,7 @@ import { readContents, STORE_VERSION } from "./contents.ts";
 import type { Contents, Marker } from "./contents.ts";
 import { openDatabase, sizeOf } from "./database.ts";
 import type { Operation, Records } from "./database.ts";
-import { completesCut, difference, lastRemovals } from "./difference.ts";
+import { difference } from "./difference.ts";
 import type { Numbers } from "./difference.ts";
 import { StorageError, systemError } from "./error.ts";
 import { DATABASE_FILES } from "./file-names.ts";
@@ -15,6 +15,7 @@ import { JournaledDatabase } from "./journal/journaled.ts";
 import type { Layout } from "./layout.ts";
 import { lock } from "./lock.ts";
 import type { Lock, OnWeakLock } from "./lock.ts";
+import { completesCut, lastRemovals } from "./log-records.ts";
 import { foundIn, highestNumber, joinedIn } from "./found.ts";
 import { keepPrivate } from "./modes.ts";
 import { PageStore } from "./page-store.ts";
@@ -162,7 +163,7 @@ async function start<D>(
     if (operations.length > 0) await opened.commit(operations);
     settled = Math.max(settled, of);
     // Only `settle` repeats a state, when writes have paused. Entries that a cut has removed need not reach the database.
-    if (isRepeated || completesCut(before, after)) await opened.endEarly();
+    if (isRepeated || completesCut(before.log, after.log)) await opened.endEarly();
     return after;
   });
   let { checkpoint } = found;
@@ -182,7 +183,7 @@ async function start<D>(
       await pages.close();
       // The caller of `save` gets its error.
       await saving.catch(() => undefined);
-      await opened.close(writer.held === null ? [] : lastRemovals(writer.held));
+      await opened.close(writer.held === null ? [] : lastRemovals(writer.held.log));
     } finally {
       await release();
     }

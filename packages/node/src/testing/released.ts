@@ -159,6 +159,8 @@ async function fill(address: string, addsMember: boolean): Promise<string> {
   await client.call("KV", "Compact", { revision: String(COMPACTED) });
   await client.call("KV", "Put", numberedPut(), { metadata: numbered(session, REPEATED) });
   if (addsMember) await client.call("Cluster", "MemberAdd", { peerURLs: ["http://127.0.0.1:9"], isLearner: true });
+  // These share records of the log.
+  await Promise.all(Array.from({ length: 20 }, (_, at) => put(`together/${at}`, "v")));
   await put("last", "");
   client.close();
   return session;

@@ -81,7 +81,7 @@ describe("after a crash", () => {
         await storage.write((state = grown(state, 100_000)));
       }
       // The first journal's file is only used again when the database contains its data.
-      expect(recordsIn(crashed(directory, "b")).filter((type) => type === "entry").length).toBeGreaterThan(15);
+      expect(recordsIn(crashed(directory, "b")).filter((type) => type === "entries").length).toBeGreaterThan(15);
       expect(await durableOf(crashed(directory, "c"))).toStrictEqual(state);
       await storage.close();
       expect(recordsIn(directory)).toHaveLength(3 + log.lastIndex(state.entries));
@@ -99,7 +99,7 @@ describe("after a crash", () => {
       expect(hasEnded()).toBe(false);
       await storage.settle(1);
       expect(hasEnded()).toBe(ends);
-      await expect.poll(() => recordsIn(crashed(directory, "a")).includes("entry")).toBe(ends);
+      await expect.poll(() => recordsIn(crashed(directory, "a")).includes("entries")).toBe(ends);
       expect(await durableOf(crashed(directory, "b"))).toStrictEqual(paused);
       const later = grown(paused, 10);
       await storage.write(later);
@@ -115,7 +115,7 @@ describe("after a crash", () => {
     inFolder(async (directory) => {
       const storage = await open(directory, { sync: false });
       let state = EMPTY;
-      for (let count = 0; count < entries; count++) state = grown(state, 300);
+      for (let count = 0; count < entries; count++) state = grown(state, 400);
       await storage.write(state);
       state = { ...state, entries: log.dropThrough(state.entries, entries) };
       for (let count = 0; count < writes; count++) {
@@ -123,7 +123,7 @@ describe("after a crash", () => {
         await storage.write((state = grown(state, 10)));
       }
       expect(readJournals(directory, 1).next).toBe(3);
-      await expect.poll(() => recordsIn(crashed(directory, "a"))).toContain("entry");
+      await expect.poll(() => recordsIn(crashed(directory, "a"))).toContain("entries");
       expect(await durableOf(crashed(directory, "b"))).toStrictEqual(state);
       await storage.close();
     }),

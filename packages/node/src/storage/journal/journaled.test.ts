@@ -1,8 +1,8 @@
 import { mkdirSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { Operation } from "../database.ts";
-import { inFolder } from "../harness.ts";
-import { entryKey, JOURNAL_KEY } from "../record.ts";
+import { entryKey, inFolder } from "../harness.ts";
+import { JOURNAL_KEY } from "../record.ts";
 import { JournaledDatabase } from "./journaled.ts";
 
 const put = (key: number, text: string): Operation => ({ type: "put", key: entryKey(key), bytes: Buffer.from(text) });

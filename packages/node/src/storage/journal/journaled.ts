@@ -27,8 +27,8 @@ const LIST_SECTORS_MAX = SECTORS / 2;
 /** A start reads a journal with fewer sectors so quickly that ending it early is not worth a transaction. */
 const EARLY_SECTORS_MIN = SECTORS / 16;
 /**
- * A journal's operations go to the database in one turn, so it ends early once it has this many. After a cut of the log, ten times as
- * many removals would fit.
+ * A journal's operations go to the database in one turn, so it ends early once it has this many. After a cut of a log whose entries
+ * were written one by one, ten times as many removals would fit.
  */
 const OPERATIONS_ENOUGH = 12_000;
 const ROOM_BYTES = 256 * 1024;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Operation } from "../database.ts";
-import { entryKey } from "../record.ts";
+import { entryKey } from "../harness.ts";
 import { lastOperationsIn } from "./last-operations.ts";
 import { encodeOperations } from "./operations.ts";
 
