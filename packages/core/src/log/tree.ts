@@ -34,7 +34,9 @@ export function spanOf<E extends Plain>(tree: Tree<E>): number {
 
 export function itemAt<T>(items: readonly T[], at: number): T {
   const item = items[at];
-  invariant(item !== undefined, "a tree holds all positions between its first and its last", { at, of: items.length });
+  // Not in the condition of `invariant`, which would make the details for each call.
+  if (item === undefined)
+    invariant(false, "a tree holds all positions between its first and its last", { at, of: items.length });
   return item;
 }
 
@@ -49,12 +51,15 @@ export function childIn<E extends Plain>({ children }: Inner<E>, start: number, 
 
 /** The position after the last one in `tree`. */
 export function endOf<E extends Plain>(tree: Tree<E>, start: number): number {
-  let place: Placed<E> = { tree, start, span: spanOf(tree) };
-  while ("children" in place.tree) {
-    const slot = slotOf(place.start, place.span) + place.tree.children.length - 1;
-    place = childIn(place.tree, place.start, place.span, slot);
+  // Each step of a protocol asks this several times, so it makes no objects.
+  let node = tree;
+  let from = start;
+  for (let span = spanOf(tree); "children" in node; span /= WIDTH) {
+    const last = node.children.length - 1;
+    from = Math.max(from, (slotOf(from, span) + last) * span);
+    node = itemAt(node.children, last);
   }
-  return place.start + place.tree.entries.length;
+  return from + node.entries.length;
 }
 
 /** The entry at `position`, which must be in the tree. */
