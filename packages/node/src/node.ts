@@ -44,6 +44,7 @@ import type { Identity } from "./server/identity.ts";
 import { demandCommitted, demandDurable } from "./server/lost-data.ts";
 import type { Member } from "./server/member.ts";
 import type { MemberEvents } from "./server/member-options.ts";
+import { isProposal } from "./server/member-words.ts";
 import { demandRestored } from "./server/restore-mark.ts";
 import { demandFree } from "./sockets/free-address.ts";
 import { membersOf } from "./store/index.ts";
@@ -277,7 +278,8 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
       else dropped.noteReceived(from);
     },
     onAsk: async (from, question) => {
-      const answer = admission.answer(from, question) ?? heard.answer(from, question);
+      // Nearly all questions bring commands, and it takes long to find that they are not one of these.
+      const answer = isProposal(question) ? null : (admission.answer(from, question) ?? heard.answer(from, question));
       if (answer !== null) return answer;
       if (member === null) throw new Error("the member is starting");
       return await member.answer(from, question);

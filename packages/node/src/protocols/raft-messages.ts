@@ -28,12 +28,9 @@ export function isCommandEntry(of: Plain): of is Extract<RaftEntry, { readonly t
   return typeof of["term"] === "number" && Object.keys(of).length === 3;
 }
 
-/** Checks the most frequent kind of entry without a copy. */
-const commandEntry = z.custom<Extract<RaftEntry, { readonly type: "command" }>>(
-  // The value was decoded, so it is plain.
-  (value) => isCommandEntry(value as Plain),
-);
-const anyEntry = z.union([commandEntry, entry]);
+/** Nearly all messages have only commands. Those are checked without a copy. */
+const commandEntries = z.custom<readonly RaftEntry[]>((value) => Array.isArray(value) && value.every(isCommandEntry));
+const entries = z.union([commandEntries, z.array(entry)]);
 
 const header = { cluster: z.string(), term: number };
 const logEnd = { lastLogIndex: number, lastLogTerm: number };
@@ -47,7 +44,7 @@ const message: z.ZodType<RaftMessage> = z.discriminatedUnion("type", [
     type: z.literal("appendEntries"),
     prevLogIndex: number,
     prevLogTerm: number,
-    entries: z.array(anyEntry),
+    entries,
     leaderCommit: number,
     round: number,
   }),

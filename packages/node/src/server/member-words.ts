@@ -1,5 +1,6 @@
 /** The questions and answers between members, besides the protocol's messages. */
 
+import { isRecord } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import * as z from "zod";
 import { memberSchema } from "../store/commands.ts";
@@ -61,6 +62,11 @@ const question: z.ZodType<Question> = z.discriminatedUnion("type", [
   z.strictObject({ type: z.literal("leader") }),
   z.strictObject({ type: z.literal("cluster") }),
 ]);
+
+/** Whether a question has the type of those with commands. The rest of it is not checked. */
+export function isProposal(value: Plain): boolean {
+  return isRecord(value) && value["type"] === "propose";
+}
 
 export function readQuestion(value: Plain): Question | null {
   const read = question.safeParse(value);

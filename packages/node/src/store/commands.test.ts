@@ -60,6 +60,10 @@ describe("not commands", () => {
   });
 });
 
+test.each(Object.keys(put("a", "1")))("a put needs a valid %s", (field) => {
+  expect(isCommand({ ...put("a", "1"), [field]: 0 })).toBe(false);
+});
+
 test("only a read of a range is a query", () => {
   expect(isQuery(get("a", "b", { limit: 1 }))).toBe(true);
   for (const value of [put("a", "1"), { ...get("a"), sortTarget: "toString" }, { ...get("a"), limit: 0.5 }, null]) {

@@ -31,19 +31,16 @@ const rangeFields: Case<StoreOp, "range"> = {
   minCreateRevision: isCount,
   maxCreateRevision: isCount,
 };
-const putFields: Case<StoreOp, "put"> = {
-  key: isBytes,
-  value: isBytes,
-  lease: isLeaseId,
-  prevKv: isBoolean,
-  ignoreValue: isBoolean,
-  ignoreLease: isBoolean,
-};
 const deleteRangeFields: Case<StoreOp, "deleteRange"> = { ...keyRange, prevKv: isBoolean };
 
 const isRange = hasFields(rangeFields);
-const isPut = hasFields(putFields);
 const isDeleteRange = hasFields(deleteRangeFields);
+
+/** Each member checks each put, and `hasFields` takes several times as long. */
+function isPut({ key, value, lease, prevKv, ignoreValue, ignoreLease }: { readonly [field: string]: Plain }): boolean {
+  if (!isBytes(key) || !isBytes(value) || !(lease === "0" || isLeaseId(lease))) return false;
+  return isBoolean(prevKv) && isBoolean(ignoreValue) && isBoolean(ignoreLease);
+}
 
 const isComparison = hasFields({
   ...keyRange,
