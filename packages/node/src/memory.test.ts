@@ -55,6 +55,15 @@ test("the space for new objects stays small, with room for the requests of many 
   expect(size).toBeLessThan(12);
 });
 
+test.each([
+  { writes: 100, heap: 1024, isLarger: false },
+  { writes: 300, heap: 1024, isLarger: true },
+  { writes: 300, heap: 256, isLarger: false },
+])("it is larger with $writes writes under way and a heap of $heap MiB: $isLarger", ({ writes, heap, isLarger }) => {
+  const size = newSpaceOf(`tuneCollector(); letNewSpaceGrow(() => ${writes});`, `--max-old-space-size=${heap}`);
+  expect(size > 12).toBe(isLarger);
+});
+
 test("the size that a user has set for it counts", () => {
   expect(newSpaceOf("tuneCollector(); letNewSpaceGrow();", "--max-semi-space-size=16")).toBeGreaterThan(12);
 });

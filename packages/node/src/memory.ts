@@ -8,8 +8,12 @@ import { isSetByUser, setFlag } from "./v8-flags.ts";
 
 const MEBIBYTE = 1024 * 1024;
 
-/** The space for new objects does not grow beyond this size. V8 uses it twice. */
-const NEW_SPACE_BYTES = 8 * MEBIBYTE;
+/** The space for new objects does not grow beyond these sizes. V8 uses it twice. */
+const NEW_SPACE_BYTES = { usual: 8 * MEBIBYTE, crowded: 16 * MEBIBYTE };
+/** With so many writes under way, the larger space saves enough time to be worth its memory. */
+const CROWD_WRITES = 150;
+/** A smaller heap shows that memory is scarce. */
+const CROWD_HEAP_BYTES = 512 * MEBIBYTE;
 
 /**
  * How much the heap grows between two full garbage collections: by so many bytes, within these limits in per cent of what is in use.
@@ -54,17 +58,19 @@ export function growthOf(usedBytes: number): number {
 }
 
 /**
- * Lets the space for new objects grow as far as the requests of a thousand clients need it. With less, each request is copied to
+ * Lets the space for new objects grow as far as the requests of the clients need it. With less, each request is copied to
  * the old objects before it ends, and full collections have to remove it from there. A size that the user has set counts instead.
  */
-export function letNewSpaceGrow(): void {
+export function letNewSpaceGrow(pendingWrites: () => number = () => 0): void {
   if (isNewSpaceSetByUser()) return;
+  const hasRoom = usableHeapBytes() >= CROWD_HEAP_BYTES;
   let factor: number | null = null;
   const update = (): void => {
     const space = getHeapSpaceStatistics().find(({ space_name: name }) => name === "new_space");
     if (space === undefined) return;
+    const bytesMax = hasRoom && pendingWrites() >= CROWD_WRITES ? NEW_SPACE_BYTES.crowded : NEW_SPACE_BYTES.usual;
     // The size doubles each time, less some bytes for V8 itself. V8 makes the space smaller when little happens.
-    const isGrowing = space.space_used_size + space.space_available_size < NEW_SPACE_BYTES * 0.75;
+    const isGrowing = space.space_used_size + space.space_available_size < bytesMax * 0.75;
     const next = isGrowing ? USUAL_SPACE_GROWTH : 1;
     if (next === factor) return;
     factor = next;

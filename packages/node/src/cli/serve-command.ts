@@ -56,7 +56,8 @@ export async function serveCommand(words: ServeWords, onServing: (start: Start) 
   const otherHost = options.autoTls ? otherHostWarning(options) : null;
   if (otherHost !== null) log.warn({}, otherHost);
   letHeapGrow();
-  letNewSpaceGrow();
+  const { member } = node;
+  letNewSpaceGrow(() => member.pending);
   let monitor: Monitor | null = null;
   try {
     monitor = await monitorOf(options, node, metrics);
