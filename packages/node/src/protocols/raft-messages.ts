@@ -2,6 +2,7 @@
 
 import { isRecord, nodeId } from "@quorate/core";
 import type { NodeId, Plain, RaftConfiguration, RaftEntry, RaftMessage } from "@quorate/core";
+import { isList } from "@quorate/core/plain";
 import * as z from "zod";
 
 /** Decoded values are always plain, so there is nothing to check. */
@@ -28,23 +29,19 @@ export function isCommandEntry(of: Plain): of is Extract<RaftEntry, { readonly t
   return typeof of["term"] === "number" && Object.keys(of).length === 3;
 }
 
-/** Nearly all messages have only commands. Those are checked without a copy. */
-const commandEntries = z.custom<readonly RaftEntry[]>((value) => Array.isArray(value) && value.every(isCommandEntry));
-const entries = z.union([commandEntries, z.array(entry)]);
-
 const header = { cluster: z.string(), term: number };
 const logEnd = { lastLogIndex: number, lastLogTerm: number };
 const vote = { voteGranted: z.boolean() };
 const matched = z.strictObject({ type: z.literal("matched"), matchIndex: number });
 const staleTerm = z.strictObject({ type: z.literal("staleTerm") });
 
-const message: z.ZodType<RaftMessage> = z.discriminatedUnion("type", [
+export const messageForm: z.ZodType<RaftMessage> = z.discriminatedUnion("type", [
   z.strictObject({
     ...header,
     type: z.literal("appendEntries"),
     prevLogIndex: number,
     prevLogTerm: number,
-    entries,
+    entries: z.array(entry),
     leaderCommit: number,
     round: number,
   }),
@@ -89,6 +86,24 @@ const message: z.ZodType<RaftMessage> = z.discriminatedUnion("type", [
 
 /** A message of Raft, or null if `value` is not one. */
 export function readRaftMessage(value: Plain): RaftMessage | null {
-  const read = message.safeParse(value);
-  return read.success ? read.data : null;
+  return frequentMessage(value) ?? messageForm.safeParse(value).data ?? null;
+}
+
+/** Reads the two messages of a write like `messageForm`, in much less time. Null for all others. */
+function frequentMessage(value: Plain): RaftMessage | null {
+  if (!isRecord(value)) return null;
+  const { cluster, term, type, round } = value;
+  if (typeof cluster !== "string" || typeof term !== "number" || typeof round !== "number") return null;
+  if (type === "appendEntries" && Object.keys(value).length === 8) {
+    const { prevLogIndex, prevLogTerm, entries, leaderCommit } = value;
+    if (typeof prevLogIndex !== "number" || typeof prevLogTerm !== "number" || typeof leaderCommit !== "number")
+      return null;
+    if (!isList(entries) || !entries.every(isCommandEntry)) return null;
+    return { cluster, term, type, prevLogIndex, prevLogTerm, entries, leaderCommit, round };
+  }
+  const { result = null } = value;
+  if (type !== "appendEntriesReply" || Object.keys(value).length !== 5 || !isRecord(result)) return null;
+  const { matchIndex } = result;
+  if (result["type"] !== "matched" || typeof matchIndex !== "number" || Object.keys(result).length !== 2) return null;
+  return { cluster, term, type, round, result: { type: "matched", matchIndex } };
 }

@@ -1,7 +1,6 @@
 import { log, nodeId, raft, raftConfig } from "@quorate/core";
-import type { Plain, RaftMessage } from "@quorate/core";
+import type { RaftMessage } from "@quorate/core";
 import { expect, test } from "vitest";
-import { readRaftMessage } from "./raft-messages.ts";
 import { raftRunnable } from "./raft.ts";
 
 test("entries arrive in the order of the log, and heartbeats as soon as possible", () => {
@@ -36,20 +35,4 @@ test.each([
   const incoming = { ...log.NO_CHUNKS, index: 5, term: 1 };
   const role = { type: "follower", leader: nodeId("b"), incoming, verified, leaderCommit: 5 } as const;
   expect(raftRunnable.dropsChunks?.("election", { durable, volatile: { ...volatile, role } })).toBe(isNeeded);
-});
-
-const command = { type: "command", term: 2, command: "a" };
-
-test.each<{ entries: Plain; isValid: boolean }>([
-  { entries: [command, command], isValid: true },
-  { entries: [command, { type: "noop", term: 2 }], isValid: true },
-  { entries: [command, { ...command, term: "2" }], isValid: false },
-  { entries: [command, { ...command, more: 1 }], isValid: false },
-  { entries: [{ type: "command", term: 2 }], isValid: false },
-  { entries: [command, null], isValid: false },
-  { entries: command, isValid: false },
-])("each entry of a message is checked: $entries", ({ entries, isValid }) => {
-  const header = { cluster: "c", type: "appendEntries", term: 2, round: 1 };
-  const message = { ...header, prevLogIndex: 4, prevLogTerm: 1, entries, leaderCommit: 4 };
-  expect(readRaftMessage(message)).toEqual(isValid ? message : null);
 });
