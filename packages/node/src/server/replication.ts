@@ -78,6 +78,9 @@ const UNANSWERED_BYTES = 4 * LOT_BYTES;
 /** A protocol writes hardly any entries of its own in a row. */
 const OWN_ENTRIES_MAX = 64;
 
+/** A write takes several turns. In those that commit and apply nothing, the state is only measured, saved or cut after this time. */
+const LOOK_MS = 10;
+
 export class ReplicatedStore<S extends Signature> implements Replication {
   readonly ready: Promise<void>;
   readonly #options: Omit<ReplicationOptions<S>, "durable">;
@@ -107,6 +110,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #hasMembers: boolean;
   /** The last store that the listener was told of. */
   #told: StoreState;
+  /** The last call of `#lookAtState`. */
+  #looked = { applied: 0, committed: 0, at: -Infinity };
   #view: ProtocolView;
   /** Of the last view that had a leader. */
   #lastLed: Pick<ProtocolView, "leader" | "term"> | null = null;
@@ -665,10 +670,10 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #onSlice(): void {
     const hasNews = this.store !== this.#told;
     this.#told = this.store;
-    const indexBytes = this.#index.bytesIn(this.store, this.#shares().indexBytes);
-    // Leases count at every member, since a new leader needs that memory at once.
-    this.#spare.note("state", indexBytes + this.store.leases.count * LEASE_BYTES + this.#applier.replica.state.bytes);
-    this.#saveIfDue();
+    const now = this.#options.clock.now();
+    const { applied, committed, at } = this.#looked;
+    const hasProgress = hasNews || this.applied !== applied || this.#view.commitIndex !== committed;
+    if (hasProgress || now - at >= LOOK_MS) this.#lookAtState(now);
     this.#inbox.release();
     // The last entries may be the protocol's own, which never count as applied.
     const done = this.#applier.isBehind ? this.applied : this.#view.commitIndex;
@@ -676,9 +681,17 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     // Committed entries are delivered after the running write.
     const logged = { done: this.#shell.isWriting ? this.applied : done, last };
     this.#proposals.onTurn(logged, this.#options.runnable.unlogged?.(this.#config, state));
-    this.#overload.look(this.#options.clock.now(), state, done, last);
+    this.#overload.look(now, state, done, last);
     if (this.applied >= this.#options.storage.committed || !this.#applier.isBehind) this.#becomeReady();
     this.#options.listener.onTurn(this.#view, hasNews);
+  }
+
+  #lookAtState(now: number): void {
+    this.#looked = { applied: this.applied, committed: this.#view.commitIndex, at: now };
+    const indexBytes = this.#index.bytesIn(this.store, this.#shares().indexBytes);
+    // Leases count at every member, since a new leader needs that memory at once.
+    this.#spare.note("state", indexBytes + this.store.leases.count * LEASE_BYTES + this.#applier.replica.state.bytes);
+    this.#saveIfDue();
   }
 
   #becomeReady(): void {
