@@ -78,8 +78,8 @@ export function encode(value: Plain, reserved = 0): Buffer {
 }
 
 /**
- * Like `encode`, for the first `count` of `all`, one after the other: until there are `bytesEnough`. They share the names of their
- * fields, but the limits count for each alone.
+ * Like `encode`, for one value after the other until there are `bytesEnough`. The result says how many were written. They share the
+ * names of their fields, but the limits count for each alone.
  */
 export function encodeSeries(
   all: readonly Plain[],

@@ -12,7 +12,7 @@ export type LogBounds = {
   /** The index before the log's first entry. The bounds are stored so that records lost at its end are noticed. */
   readonly before: number;
   readonly lastIndex: number;
-  /** The index of the first existing entry, if it is not after `before`. Such entries no longer count. */
+  /** Entries from this index up to `before` no longer count, but records may still have them. Null if none has. */
   readonly oldest: number | null;
 };
 
@@ -35,18 +35,14 @@ export class LogReader {
   take(span: Span, read: () => readonly Plain[]): void {
     const { before, lastIndex, oldest } = this.#bounds;
     const { from, through } = span;
-    const mayBeginEarly = oldest !== null && from >= oldest && this.#entries.length === 0;
+    if (from <= (this.#records.at(-1)?.through ?? -1)) throw this.#extra(span, `another one has entry ${from}`);
+    if (from < Math.min(oldest ?? Infinity, before + 1) || through > lastIndex)
+      throw this.#extra(span, `the log goes from ${before + 1} to ${lastIndex}`);
     this.#records.push(span);
-    if (mayBeginEarly && through <= before) return;
-    const entries = read();
+    if (through <= before) return;
     const next = this.#next;
     if (from > next) throw this.#missing();
-    if ((from < next && !mayBeginEarly) || through > lastIndex) {
-      const found = `there is ${describe({ type: "entries", span })}`;
-      if (from > before && through <= lastIndex)
-        throw corrupt(this.#directory, `${found}, but another one has entry ${from}`);
-      throw corrupt(this.#directory, `${found}, but the log goes from ${before + 1} to ${lastIndex}`);
-    }
+    const entries = read();
     for (let at = next - from; at < entries.length; at++) this.#entries.push(entries[at] ?? null);
   }
 
@@ -63,6 +59,10 @@ export class LogReader {
   /** The index of the first entry that was not found yet. */
   get #next(): number {
     return this.#bounds.before + 1 + this.#entries.length;
+  }
+
+  #extra(span: Span, objection: string): Error {
+    return corrupt(this.#directory, `there is ${describe({ type: "entries", span })}, but ${objection}`);
   }
 
   #missing(): Error {

@@ -114,6 +114,15 @@ describe("entries that are written together", () => {
   });
 });
 
+test.each([
+  ["500000000000000007", { type: "entries", span: { from: 7, through: 7 } }],
+  ["50000000000000000702", { type: "entries", span: { from: 7, through: 8 } }],
+  ["50000000000000000701", { type: "unknown", key: "50000000000000000701" }],
+  ["50000000000000000700", { type: "unknown", key: "50000000000000000700" }],
+])("the key %s", (key, name) => {
+  expect(nameOf(cellOf(Buffer.from(key, "hex")))).toEqual(name);
+});
+
 describe("after a cut", () => {
   /** Has records of a hundred entries each. */
   function diskWith(records: number) {
@@ -135,6 +144,13 @@ describe("after a cut", () => {
       [2, true, 1_201],
       [0, false, 1_201],
     ]);
+  });
+
+  test("a single write may complete it", () => {
+    const disk = diskWith(3);
+    const before = disk.held;
+    expect(disk.write(log.dropThrough(before.entries, 200))).toEqual(["remove 1-100", "remove 101-200"]);
+    expect(completesCut(before, disk.held)).toBe(true);
   });
 
   test("a write removes more entries than it adds, however many these are", () => {
@@ -159,7 +175,8 @@ describe("the log from 5 to 9 is refused", () => {
     { spans: ["5-6", "8-9"], oldest: null, why: "entry 7 is missing" },
     { spans: ["1-3", "6-9"], oldest: 1, why: "entry 5 is missing" },
     { spans: ["5-7", "7-9"], oldest: null, why: "entries 7 to 9, but another one has entry 7" },
-    { spans: ["3-7", "4-9"], oldest: 3, why: "entries 4 to 9, but the log goes from 5 to 9" },
+    { spans: ["3-7", "4-9"], oldest: 3, why: "entries 4 to 9, but another one has entry 4" },
+    { spans: ["1-3", "1-9"], oldest: 1, why: "entries 1 to 9, but another one has entry 1" },
     { spans: ["5-10"], oldest: null, why: "entries 5 to 10, but the log goes from 5 to 9" },
     { spans: ["3-9"], oldest: null, why: "entries 3 to 9, but the log goes from 5 to 9" },
     { spans: ["1-2", "3-9"], oldest: 3, why: "entries 1 to 2, but the log goes from 5 to 9" },

@@ -14,7 +14,7 @@ export type HeldLog = {
   readonly entries: Log<Plain>;
   /**
    * The indexes in each record, in order. Records that end before the log begins are _obsolete_, and are removed a few at a time. The
-   * next one may begin with entries that no longer count.
+   * first of the others may begin with entries that no longer count.
    */
   readonly records: Log<Span>;
 };

@@ -27,7 +27,7 @@ const ENTRY = 0x50;
 const NUMBERED_BYTES = 9;
 const CHECKSUM_BYTES = 4;
 
-/** A record takes no more entries once it has this size, so that it usually fits into four of LMDB's pages. */
+/** A record takes no more entries once it has this size, so that one of short entries fits into four of LMDB's pages. */
 const ENTRIES_BYTES = 15 * 1024;
 /** Their count has one byte. */
 const ENTRIES_MAX = 255;

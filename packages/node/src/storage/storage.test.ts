@@ -2,6 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { crc32 } from "node:zlib";
 import { log } from "@quorate/core";
 import type { Log, Plain } from "@quorate/core";
 import fc from "fast-check";
@@ -240,6 +241,28 @@ describe("a directory", () => {
         { from: 6, through: 7 },
       ];
       expect(written?.log.records).toEqual(log.append(log.emptyLog(), spans));
+    }));
+
+  test("with a record that begins before the log keeps its format", () =>
+    inFolder(async (directory) => {
+      await (await open(directory)).close();
+      const head = { head: null, before: 3, lastIndex: 4, snapshot: null, committed: 0, oldest: 2 };
+      // The entries { a: 2 }, { a: 3 } and { a: 4 }, after their checksum.
+      const [key, body] = [
+        Buffer.from("50000000000000000203", "hex"),
+        Buffer.from("0901008161420901014309010144", "hex"),
+      ];
+      const bytes = Buffer.concat([Buffer.alloc(4), body]);
+      bytes.writeUInt32LE(crc32(Buffer.concat([key, body])));
+      const database = openDatabase(directory, false);
+      await database.commit([
+        { type: "put", key: HEAD_KEY, bytes: seal(HEAD_KEY, head) },
+        { type: "put", key, bytes },
+      ]);
+      await database.close();
+      const storage = await open(directory);
+      await storage.close();
+      expect(storage.durable?.entries).toStrictEqual(log.append(log.emptyLog(3), [{ a: 4 }]));
     }));
 
   test("that can't be created is unusable", () =>
