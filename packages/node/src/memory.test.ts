@@ -50,7 +50,7 @@ test("the space for new objects does not grow during a start", () => {
 
 test("the space for new objects stays small, with room for the requests of many clients", () => {
   expect(newSpaceOf("")).toBeGreaterThan(12);
-  const size = newSpaceOf("tuneCollector(); letNewSpaceGrow();");
+  const size = newSpaceOf("tuneCollector(); letNewSpaceGrow(() => 0);");
   expect(size).toBeGreaterThan(6);
   expect(size).toBeLessThan(12);
 });
@@ -65,7 +65,7 @@ test.each([
 });
 
 test("the size that a user has set for it counts", () => {
-  expect(newSpaceOf("tuneCollector(); letNewSpaceGrow();", "--max-semi-space-size=16")).toBeGreaterThan(12);
+  expect(newSpaceOf("tuneCollector(); letNewSpaceGrow(() => 0);", "--max-semi-space-size=16")).toBeGreaterThan(12);
 });
 
 /** How many full collections there are while a third of the old objects is replaced, after `action`. */

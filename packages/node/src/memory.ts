@@ -61,7 +61,7 @@ export function growthOf(usedBytes: number): number {
  * Lets the space for new objects grow as far as the requests of the clients need it. With less, each request is copied to
  * the old objects before it ends, and full collections have to remove it from there. A size that the user has set counts instead.
  */
-export function letNewSpaceGrow(pendingWrites: () => number = () => 0): void {
+export function letNewSpaceGrow(pendingWrites: () => number): void {
   if (isNewSpaceSetByUser()) return;
   const hasRoom = usableHeapBytes() >= CROWD_HEAP_BYTES;
   let factor: number | null = null;

@@ -33,6 +33,23 @@ function started(disk: { durable: Raft["durable"]; committed: number; checkpoint
   return { store, seen, idle };
 }
 
+test("the state is saved when no more commands come", async () => {
+  const clock = new FakeClock();
+  const saved: number[] = [];
+  const store = open({ clock, commandsMax: 100_000, save: ({ applied }) => Promise.resolve(void saved.push(applied)) });
+  store.begin();
+  for (; store.view.commitIndex === 0; await turn()) clock.advance(0);
+  for (let at = 0; at < 600; at++) await store.propose(put(`${at}`));
+  await turn();
+  expect(saved).toEqual([]);
+  for (let at = 0; at < 50; at++) {
+    clock.advance(100);
+    await turn();
+  }
+  expect(saved).toEqual([store.applied]);
+  store.stop();
+});
+
 test("a log that is too long at a start is cut once the protocol knows what is committed", async () => {
   let durable = initial;
   const clock = new FakeClock();

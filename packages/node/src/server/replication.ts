@@ -78,7 +78,7 @@ const UNANSWERED_BYTES = 4 * LOT_BYTES;
 /** A protocol writes hardly any entries of its own in a row. */
 const OWN_ENTRIES_MAX = 64;
 
-/** A write takes several turns. In those that commit and apply nothing, the state is only measured, saved or cut after this time. */
+/** A write takes several turns. One that commits and applies nothing only looks at the state if the last look is this old. */
 const LOOK_MS = 10;
 
 export class ReplicatedStore<S extends Signature> implements Replication {
