@@ -1,13 +1,14 @@
-/** The benchmark's figures. Each is measured on both kinds of servers, one after the other, in one run. */
+/** What a figure of the benchmark is, and the figures that are measured on one cluster after the other. */
 
 import { until } from "./calls.ts";
 import { Connection, Messages } from "./grpc.ts";
-import { load } from "./load.ts";
-import type { Load } from "./load.ts";
 import { progressOf, say } from "./progress.ts";
 import { eventsIn, get, put, putAll, watch } from "./requests.ts";
 import type { Call } from "./requests.ts";
 import type { Servers, Shape } from "./servers.ts";
+
+/** `value` is compared; `detail` shows further values. */
+export type Result = { readonly value: number; readonly detail: string };
 
 /** One line of the table. `better` tells whether more or less is better. */
 export type Figure = {
@@ -15,9 +16,10 @@ export type Figure = {
   readonly unit: string;
   readonly better: "more" | "less";
   readonly shape: Shape;
-  /** Measures the figure. `value` is compared; `detail` shows further values. */
-  measure(servers: Servers): Promise<{ readonly value: number; readonly detail: string }>;
-};
+} & (
+  | { measure(servers: Servers): Promise<Result> }
+  | { measureTogether(clusters: readonly Servers[]): Promise<readonly Result[]> }
+);
 
 /**
  * The seconds of a figure's load that are measured, and of the same load before. V8 compiles a function for speed only after thousands
@@ -26,67 +28,8 @@ export type Figure = {
 export type Seconds = { readonly measured: number; readonly warm: number };
 
 const VALUE = Buffer.alloc(256, "v");
-const KEYS = 10_000;
-/** Seconds of puts before each measurement of load, and the minimum number of clients for them. */
-const WARM_S = 5;
-const WARM_CLIENTS = 100;
-
-function keyOf(number: number): string {
-  return `key/${String(number % KEYS).padStart(8, "0")}`;
-}
-
-function putOf(number: number): Call {
-  return put(keyOf(number), VALUE);
-}
 
 const THREE: Shape = { size: 3, sync: true };
-
-/** Puts without agreement and without a disk: the cost of the API, the shell and the store. */
-export function putsAlone(clients: number, seconds: Seconds): Figure {
-  return {
-    ...putsAt(clients, seconds),
-    name: `puts, ${clients} clients, one member, no fsync`,
-    shape: { size: 1, sync: false },
-  };
-}
-
-/** Both kinds of servers are slow at their first writes. */
-export async function warmedUp(endpoints: readonly string[], clients: number = WARM_CLIENTS): Promise<void> {
-  await putsOf(endpoints, Math.max(clients, WARM_CLIENTS), WARM_S);
-}
-
-export function putsOf(endpoints: readonly string[], clients: number, seconds: number): Promise<Load> {
-  return load(endpoints, clients, seconds, putOf);
-}
-
-export function putsAt(clients: number, seconds: Seconds): Figure {
-  return rateOf(`puts, ${clients} client${clients === 1 ? "" : "s"}`, clients, seconds, putOf);
-}
-
-export function readsAt(clients: number, seconds: Seconds, isSerializable: boolean): Figure {
-  const name = `${isSerializable ? "serializable" : "linearizable"} reads, ${clients} clients`;
-  return rateOf(name, clients, seconds, (number) => get(keyOf(number), isSerializable));
-}
-
-function rateOf(name: string, clients: number, { warm, measured }: Seconds, next: (number: number) => Call): Figure {
-  return {
-    shape: THREE,
-    name,
-    unit: "/s",
-    better: "more",
-    async measure(servers) {
-      const endpoints = await servers.endpointsFromLeader();
-      await warmedUp(endpoints, clients);
-      if (warm > 0) await load(endpoints, clients, warm, next);
-      const result = await load(endpoints, clients, measured, next);
-      return { value: result.perSecond, detail: detailOf(result) };
-    },
-  };
-}
-
-function detailOf({ p50, p99, failed }: Load): string {
-  return `p50 ${p50.toFixed(1)} ms, p99 ${p99.toFixed(1)} ms${failed > 0 ? `, ${failed} failed` : ""}`;
-}
 
 /**
  * Many watches of one key with one writer: the number of events a second that reach all watches. The same number of puts comes

@@ -10,12 +10,13 @@ import { protocolNames } from "@quorate/node";
 import { CATCH_UP_CASES, CATCH_UP_HEAD, catchUpRow } from "./catch-up-cases.ts";
 import { measureCatchUp } from "./catch-up.ts";
 import { FAN_OUT_CASES, runFanOut } from "./fan-out.ts";
-import { failover, memoryAfter, putsAlone, putsAt, readsAt, recoveryOf, watchFanOut } from "./figures.ts";
+import { failover, memoryAfter, recoveryOf, watchFanOut } from "./figures.ts";
 import type { Figure } from "./figures.ts";
 import { jobsWith, runJobs } from "./jobs.ts";
 import { misfitIn } from "./modes.ts";
 import { say } from "./progress.ts";
 import { benchProtocols, tableOf } from "./protocols.ts";
+import { putsAlone, putsAt, readsAt } from "./rates.ts";
 import { measureBoth, rivalFor } from "./rivals.ts";
 import type { Round } from "./rivals.ts";
 import type { Kind } from "./servers.ts";
@@ -25,7 +26,7 @@ const USAGE = `Usage: npm run bench:node -- [options]
 
   --seconds N   of load for each figure of load (5)
   --warm N      seconds of the same load before that (0): a member becomes faster while Node compiles its code
-  --rounds N    of both, one after the other, for each figure (3): the table has the round whose ratio is the median
+  --rounds N    for each figure, with new servers (3): the table has the round whose ratio is the median
   --only TEXT   only the figures whose name has TEXT in it
   --long        also memory after a million keys, and a start after 1 GiB of log: some minutes more
   --release     compare with Quorate's first release instead of etcd; needs a clone with its history, and npm's registry

@@ -5,7 +5,8 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { protocolNames } from "@quorate/node";
-import { warmedUp, writeAnywhere, putsOf } from "./figures.ts";
+import { writeAnywhere } from "./figures.ts";
+import { putsOf, warmedUp } from "./rates.ts";
 import { Connection } from "./grpc.ts";
 import { say } from "./progress.ts";
 import { failover } from "./requests.ts";

@@ -55,6 +55,24 @@ test.each([0, 1])(
   },
 );
 
+test.each([0, 1])("clusters that are measured together get their own results in round %d", async (round) => {
+  const folder = fakeInstallation(0);
+  const figure: Figure = {
+    name: "members",
+    unit: "",
+    better: "more",
+    shape: { size: 1, sync: false },
+    measureTogether: (clusters) => Promise.resolve(clusters.map((of) => ({ value: of.endpoints.length, detail: "" }))),
+  };
+  const rival = { name: "two members", kind: "quorate", shape: { size: 2 } } as const;
+
+  const { quorate, other } = await measureBoth(figure, rival, { round, rounds: 2 }, () =>
+    mkdtempSync(join(folder, "data-")),
+  );
+
+  expect([quorate.value, other.value]).toEqual([1, 2]);
+});
+
 test("no other server replaces a release that can't be installed", () => {
   fakeInstallation(1);
   expect(rivalFor({ release: true })).toBeNull();
