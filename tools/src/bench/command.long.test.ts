@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { jobsIn, selecting, timeCheck } from "./command.ts";
+import { jobsIn, ROOT, selecting, timeCheck } from "./command.ts";
+import { timeInTurns } from "./in-turns.ts";
 
 test("the gate does exactly the selected jobs, and its time is read", { timeout: 120_000 }, async () => {
   const jobs = ["raft/membership:add", "mutant 6 of raft/replication"];
@@ -10,4 +11,18 @@ test("the gate does exactly the selected jobs, and its time is read", { timeout:
 
 test("a command that fails gives no figure", { timeout: 120_000 }, async () => {
   await expect(timeCheck(["--grep", "^$"])).rejects.toThrow(/ended with 64.\n .*matches no model/);
+});
+
+test("commands in turns get their own results, and no time counts twice", { timeout: 120_000 }, async () => {
+  const jobs = ["raft/membership:add", "raft/lease:leases"];
+  const started = performance.now();
+  const runs = await timeInTurns(jobs.map((job) => ({ words: selecting([job]), root: ROOT, seconds: 1 })));
+  const seconds = (performance.now() - started) / 1000;
+  expect(runs.flatMap(jobsIn)).toEqual(jobs);
+  expect(runs.reduce((sum, run) => sum + run.seconds, 0)).toBeLessThanOrEqual(seconds);
+});
+
+test("a command in turns that fails gives no figure", { timeout: 120_000 }, async () => {
+  const entrants = [[], ["--grep", "^$"]].map((words) => ({ words, root: ROOT, seconds: 1 }));
+  await expect(timeInTurns(entrants)).rejects.toThrow(/ended with 64/);
 });

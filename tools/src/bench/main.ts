@@ -42,6 +42,15 @@ const SECTIONS: { readonly [name: string]: () => Promise<boolean> } = {
 /** Those that don't run with the others. */
 const ON_REQUEST: typeof SECTIONS = { largest: benchLargest, release: benchRelease };
 
+// Commands run in process groups of their own, which Ctrl-C does not reach. They are ended at the exit.
+for (const [signal, code] of [
+  ["SIGHUP", 129],
+  ["SIGINT", 130],
+  ["SIGTERM", 143],
+] as const) {
+  process.once(signal, () => process.exit(code));
+}
+
 const known = [...Object.keys(SECTIONS), ...Object.keys(ON_REQUEST)];
 const asked = argv.slice(2);
 const unknown = asked.find((name) => !known.includes(name));
