@@ -201,9 +201,20 @@ export class ClusterSystem implements System, ClusterLayout {
     const { options, from, outcomes, links } = this;
     if (options.synchrony === undefined || links === null) return null;
     const clocks = new Clocks(options.synchrony, this.conditions, outcomes, options.fairness?.timeout === "strong");
-    const [writer, actions, clients, forgeries] = [this.#writer, this.#actions, this.#clients, this.#forgeries];
-    const parts = { from, layout: this, outcomes, links, writer, actions, clients, clocks, forgeries };
-    return new SynchronousPhase({ ...parts, histories: this.histories, options: this.#options });
+    // No spread: V8 would give the record another shape in each search, and compile the code that reads it again.
+    return new SynchronousPhase({
+      from,
+      layout: this,
+      outcomes,
+      histories: this.histories,
+      links,
+      writer: this.#writer,
+      actions: this.#actions,
+      options: this.#options,
+      clients: this.#clients,
+      clocks,
+      forgeries: this.#forgeries,
+    });
   }
 
   get isSuspect(): boolean {

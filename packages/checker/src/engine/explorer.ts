@@ -15,7 +15,7 @@ import type { ActionCount, Ending, LimitName, Limits } from "./limits.ts";
 import { Frontier } from "./frontier.ts";
 import type { Cursor } from "./frontier.ts";
 import { brokenBeginning, brokenStep, PropertyEvaluator, UNREMARKABLE } from "./property-evaluator.ts";
-import type { Judgement } from "./property-evaluator.ts";
+import type { BrokenStep, Judgement } from "./property-evaluator.ts";
 import type { Notes } from "./notes.ts";
 import { emptyCursor } from "./system.ts";
 import { Quiescence } from "./quiescence.ts";
@@ -68,6 +68,12 @@ export class Explorer implements Sink {
   isBetweenStates = false;
 
   readonly #system: System;
+  /** Parts of the system. Systems are of many classes, so V8 reads their fields slowly. */
+  readonly #from: System["from"];
+  readonly #to: System["to"];
+  readonly #constraint: System["constraint"];
+  readonly #judgesSteps: boolean;
+  readonly #judgesEnds: boolean;
   readonly #depthMax: number;
   #statesMax: number;
   #own = new VisitedSet();
@@ -121,6 +127,11 @@ export class Explorer implements Sink {
   /** @param isOneOfSeveral whether the search will be divided once there is enough work, see `divide` */
   constructor(system: System, limits: Limits = {}, isOneOfSeveral = false) {
     this.#system = system;
+    this.#from = system.from;
+    this.#to = system.to;
+    this.#constraint = system.constraint;
+    this.#judgesSteps = system.step.length + system.nodeStep.length + system.refines.length > 0;
+    this.#judgesEnds = system.quiescent.length > 0;
     this.#isOneOfSeveral = isOneOfSeveral;
     this.#visited = this.#own;
     this.#statesExpected = limits.statesExpected ?? 0;
@@ -476,7 +487,7 @@ export class Explorer implements Sink {
     if (this.done) return true;
     if (this.#mayBeQuiescent) this.#mayBeQuiescent = !this.#quiescence.isLeftBy(lo, hi, action);
     if (!this.#judgesByFingerprint) return false;
-    const { from } = this.#system;
+    const from = this.#from;
     // A step that changes nothing needs no look-up. Some models have more of them than of all others.
     const isThere = lo === from.lo && hi === from.hi;
     if (!isThere && (this.#collects || !this.#visited.has(lo, hi))) return false;
@@ -499,10 +510,9 @@ export class Explorer implements Sink {
     const isInitial = action === INITIAL;
     if (this.#mayBeQuiescent) this.#mayBeQuiescent = !this.#quiescence.isLeftBy(lo, hi, action);
     this.#count(action);
-    const system = this.#system;
     this.#pointAtLast(length);
-    const broken = isInitial ? brokenBeginning(system) : brokenStep(system);
-    const within = system.constraint === null || system.constraint.test();
+    const broken = this.#judgesSteps ? this.#brokenStep(isInitial) : null;
+    const within = this.#constraint === null || this.#constraint.test();
     if (!within) this.isConstrained = true;
     if (!within) {
       if (!this.#visited.has(lo, hi)) this.#judgeLast(isInitial);
@@ -539,11 +549,15 @@ export class Explorer implements Sink {
   };
 
   #pointAtLast(length: number): void {
-    const { to } = this.#system;
+    const to = this.#to;
     to.words = this.words;
     to.at = this.at;
     to.length = length;
     this.#isJudging = true;
+  }
+
+  #brokenStep(isInitial: boolean): BrokenStep | null {
+    return isInitial ? brokenBeginning(this.#system) : brokenStep(this.#system);
   }
 
   #judgeLast(isInitial: boolean): void {
@@ -601,19 +615,19 @@ export class Explorer implements Sink {
       this.#mayDescend = !this.#isOneOfSeveral;
       this.passesOver = this.#judgesByFingerprint && !this.#mustWake;
       this.#mustWake = false;
-      const isTested = !this.#judgesByFingerprint || this.#system.constraint !== null;
+      const isTested = !this.#judgesByFingerprint || this.#constraint !== null;
       this.#collects = !isTested && isWorthCollecting(this.#visited.size, this.generated - this.passedOver);
     }
     this.#parent = index;
     this.#ordinal = 0;
-    this.#frontier.shift(this.#system.from);
+    this.#frontier.shift(this.#from);
     if (this.#takenBack > 0 && this.#log.isTakenBack(index)) {
       this.#takenBack--;
       return;
     }
     this.outdegrees[0] = (this.outdegrees[0] ?? 0) + 1;
     const { size } = this.#system;
-    this.#mayBeQuiescent = this.#system.quiescent.length > 0;
+    this.#mayBeQuiescent = this.#judgesEnds;
     this.#system.successors(this);
     if (this.#mayBeQuiescent && !this.done) this.#judgeQuiescent(index, size);
     this.full.distinct += size;
