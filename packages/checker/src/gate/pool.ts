@@ -19,6 +19,7 @@ import { engineSource } from "../workers/fresh-engine.ts";
 import { blameUncaught } from "../uncaught.ts";
 import { errorOf, moduleAt, startThread } from "../workers/thread.ts";
 import type { Failure } from "../workers/thread.ts";
+import { setUpForSearches } from "../workers/v8-settings.ts";
 
 /** A message to a thread. */
 export type ThreadTask =
@@ -54,7 +55,9 @@ export class Pool {
 
   /** @param threadsMax more are not needed */
   constructor(threadsMax: number = Number.POSITIVE_INFINITY) {
-    this.#threads = Array.from({ length: Math.min(availableParallelism(), threadsMax) }, () => new Thread());
+    const length = Math.min(availableParallelism(), threadsMax);
+    setUpForSearches(length);
+    this.#threads = Array.from({ length }, () => new Thread());
     this.#engines = engineSource().then((source) => {
       for (const thread of this.#threads) thread.useEngine(source);
     });

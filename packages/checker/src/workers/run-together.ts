@@ -9,6 +9,7 @@ import { errorOf, moduleAt, startThread } from "./thread.ts";
 import { Coordinator, NOT_CALLED } from "./coordinator.ts";
 import { hasSeenAll } from "./merge.ts";
 import type { Task, TaskMessage } from "./task.ts";
+import { setUpForSearches } from "./v8-settings.ts";
 
 /**
  * Runs a spec as `run` does, with the states divided among `workers` threads.
@@ -33,6 +34,7 @@ export async function runTogether(
   // Ctrl-C may have come before.
   if (signal.aborted) stop();
   const progress: Progress[] = [];
+  setUpForSearches(workers);
   const threads = Array.from({ length: workers }, (_, part) =>
     startThread(moduleAt("./explore-thread.ts", import.meta.url), {
       ...work,

@@ -11,6 +11,12 @@ function defaultOf(flag: string) {
   return new RegExp(`default: (--(no-)?${name}(=\\S+)?)$`, "m").exec(OPTIONS)?.[1];
 }
 
+test("with a spare processor, all that is set for busy ones has V8's default again", () => {
+  const spare = flagsForSearches(0);
+  const onlyBusy = flagsForSearches(Number.POSITIVE_INFINITY).filter((flag) => !spare.includes(flag));
+  expect(spare).toEqual(expect.arrayContaining(onlyBusy.map(defaultOf)));
+});
+
 test("the gate survives if V8's settings change at any moment", async () => {
   const ours = [...flagsForSearches(Number.POSITIVE_INFINITY), ...flagsForThread(2 ** 40)];
   const defaults = ours.map(defaultOf);

@@ -14,11 +14,25 @@ import { freeMemory } from "../free-memory.ts";
 const YOUNG_GROWTH = 8;
 
 /**
- * How much a function has to run before V8 optimizes it, in bytes of its bytecode. V8 does that in other threads. If these have a
- * processor, the search only gains by it, and the default stays. Otherwise it has to wait for them, and most of that code is hardly
- * used before a model ends.
+ * V8 optimizes code and collects garbage in other threads. If these have a processor, the search only gains by it, and the defaults
+ * stay. Otherwise it has to wait for them, and most of that code is hardly used before a model ends.
  */
-const OPTIMIZED_AFTER = { spareProcessor: 67_584, allBusy: 200_000 };
+const SPARE_PROCESSOR = [
+  "--interrupt-budget=67584",
+  "--max-inlined-bytecode-size-cumulative=920",
+  "--concurrent-recompilation",
+  "--parallel-scavenge",
+];
+const ALL_BUSY = [
+  // How much a function has to run before V8 optimizes it, in bytes of its bytecode.
+  "--interrupt-budget=200000",
+  // How much of the functions that it calls is compiled with it.
+  "--max-inlined-bytecode-size-cumulative=500",
+  // A thread that starts from now on compiles its code itself, and does not run the slow code meanwhile.
+  "--no-concurrent-recompilation",
+  // Each thread collects its young garbage alone.
+  "--no-parallel-scavenge",
+];
 
 /** With these, V8 spends less time on optimizing. Short searches gain by that, and long ones lose nothing. */
 const LESS_OPTIMIZING = [
@@ -26,19 +40,21 @@ const LESS_OPTIMIZING = [
   "--max-bytecode-size-for-early-opt=0",
   // V8 does not guess which lines make lasting objects: a step makes both those that are interned and those that are dropped.
   "--no-allocation-site-pretenuring",
+  // The first round of a loop gets no code of its own.
+  "--no-turbo-loop-peeling",
 ];
 
 /** From version 12 on V8 lacks some of these settings, and has a faster compiler for the beginning. */
 const HAS_BUDGET = Number.parseInt(process.versions.v8, 10) < 12;
 
-/** Sets V8 up for so many searches at the same time. */
+/** Sets V8 up for so many searches at the same time. Call it before their threads start. */
 export function setUpForSearches(searches: number): void {
   for (const flag of flagsForSearches(searches)) setFlagsFromString(flag);
 }
 
 export function flagsForSearches(searches: number): readonly string[] {
-  const budget = searches < availableParallelism() ? OPTIMIZED_AFTER.spareProcessor : OPTIMIZED_AFTER.allBusy;
-  const ofCompiler = HAS_BUDGET ? [`--interrupt-budget=${budget}`, ...LESS_OPTIMIZING] : [];
+  const ofLoad = searches < availableParallelism() ? SPARE_PROCESSOR : ALL_BUSY;
+  const ofCompiler = HAS_BUDGET ? [...ofLoad, ...LESS_OPTIMIZING] : [];
   return [`--semi-space-growth-factor=${YOUNG_GROWTH}`, ...ofCompiler];
 }
 
