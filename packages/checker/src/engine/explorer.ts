@@ -73,7 +73,7 @@ export class Explorer implements Sink {
   readonly #to: System["to"];
   readonly #constraint: System["constraint"];
   readonly #judgesSteps: boolean;
-  readonly #judgesEnds: boolean;
+  readonly #judgesQuiescent: boolean;
   readonly #depthMax: number;
   #statesMax: number;
   #own = new VisitedSet();
@@ -131,7 +131,7 @@ export class Explorer implements Sink {
     this.#to = system.to;
     this.#constraint = system.constraint;
     this.#judgesSteps = system.step.length + system.nodeStep.length + system.refines.length > 0;
-    this.#judgesEnds = system.quiescent.length > 0;
+    this.#judgesQuiescent = system.quiescent.length > 0;
     this.#isOneOfSeveral = isOneOfSeveral;
     this.#visited = this.#own;
     this.#statesExpected = limits.statesExpected ?? 0;
@@ -627,7 +627,7 @@ export class Explorer implements Sink {
     }
     this.outdegrees[0] = (this.outdegrees[0] ?? 0) + 1;
     const { size } = this.#system;
-    this.#mayBeQuiescent = this.#judgesEnds;
+    this.#mayBeQuiescent = this.#judgesQuiescent;
     this.#system.successors(this);
     if (this.#mayBeQuiescent && !this.done) this.#judgeQuiescent(index, size);
     this.full.distinct += size;

@@ -47,7 +47,7 @@ const LESS_OPTIMIZING = [
 /** From version 12 on V8 lacks some of these settings, and has a faster compiler for the beginning. */
 const HAS_BUDGET = Number.parseInt(process.versions.v8, 10) < 12;
 
-/** Sets V8 up for so many searches at the same time. Call it before their threads start. */
+/** Sets V8 up for so many searches at the same time. Call it also before their threads start, which read one of the settings only then. */
 export function setUpForSearches(searches: number): void {
   for (const flag of flagsForSearches(searches)) setFlagsFromString(flag);
 }
