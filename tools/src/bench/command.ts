@@ -41,7 +41,8 @@ export class Check {
     // In a process group of its own, so that a signal reaches all its processes.
     const child = spawn("sh", command, { cwd: root, detached: true, env: { ...env, NO_COLOR: "1", LC_ALL: "C" } });
     this.#pid = child.pid;
-    process.once("exit", this.kill);
+    // Before slower listeners: a paused command that outlives this process would stay for ever.
+    process.prependOnceListener("exit", this.kill);
     this.ended = Promise.all([text(child.stdout), text(child.stderr), once(child, "close")])
       .finally(() => {
         this.hasEnded = true;
