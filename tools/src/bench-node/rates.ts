@@ -1,12 +1,14 @@
 /** The figures that count calls a second. Both clusters run at once, and get their load in turns. */
 
+import { availableParallelism } from "node:os";
 import type { Figure, Result, Seconds } from "./figures.ts";
 import { Clients, load } from "./load.ts";
 import type { Load } from "./load.ts";
 import { get, put } from "./requests.ts";
 import type { Call } from "./requests.ts";
 import type { Servers } from "./servers.ts";
-import { takeTurns } from "./turns.ts";
+import { fairSeconds, takeTurns } from "./turns.ts";
+import type { TurnTaker } from "./turns.ts";
 
 const VALUE = Buffer.alloc(256, "v");
 const KEYS = 10_000;
@@ -73,30 +75,57 @@ async function loadInTurns(
   next: (number: number) => Call,
 ): Promise<readonly Result[]> {
   const loads = await Promise.all(
-    clusters.map(async (servers) => ({
-      servers,
-      clients: new Clients(await servers.endpointsFromLeader(), count, next),
-      usedBefore: processorSecondsOf(servers),
-    })),
+    clusters.map(
+      async (servers) => new LoadInTurns(servers, new Clients(await servers.endpointsFromLeader(), count, next)),
+    ),
   );
-  const takers = loads.map(({ clients }) => clients);
-  await takeTurns(takers, seconds, Math.max(TURN_S.least, count * TURN_S.perClient));
-  return loads.map(({ servers, clients, usedBefore }) =>
-    resultOf(clients.close(), processorSecondsOf(servers) - usedBefore),
-  );
+  await takeTurns(loads, seconds, Math.max(TURN_S.least, count * TURN_S.perClient));
+  return fairSeconds(loads, availableParallelism()).map((fair, index) => (loads[index] as LoadInTurns).close(fair));
 }
 
-function processorSecondsOf(servers: Servers): number {
-  return servers.endpoints.reduce((sum, _, place) => sum + servers.processorSeconds(place), 0);
-}
+/** One cluster's load, and the processor time that its members take for it. */
+class LoadInTurns implements TurnTaker {
+  readonly #servers: Servers;
+  readonly #clients: Clients;
+  readonly #usedBefore: number;
+  #usedInTurns = 0;
 
-/** The processor time includes what a cluster puts off until the other one's turn, which its calls a second don't show. */
-function resultOf({ calls, perSecond, p50, p99, failed }: Load, processorSeconds: number): Result {
-  const details = [
-    `p50 ${p50.toFixed(1)} ms`,
-    `p99 ${p99.toFixed(1)} ms`,
-    `${((processorSeconds / calls) * 1e6).toFixed(0)} µs of the members' processor time for each call`,
-    ...(failed > 0 ? [`${failed} failed`] : []),
-  ];
-  return { value: perSecond, detail: details.join(", ") };
+  constructor(servers: Servers, clients: Clients) {
+    this.#servers = servers;
+    this.#clients = clients;
+    this.#usedBefore = this.#used();
+  }
+
+  get seconds(): number {
+    return this.#clients.seconds;
+  }
+
+  /** The members' processor time between its turns. */
+  get putOff(): number {
+    return this.#used() - this.#usedBefore - this.#usedInTurns;
+  }
+
+  async run(seconds: number): Promise<void> {
+    const before = this.#used();
+    await this.#clients.run(seconds);
+    this.#usedInTurns += this.#used() - before;
+  }
+
+  /** @param seconds the time that counts as its own */
+  close(seconds: number): Result {
+    const { calls, p50, p99, failed } = this.#clients.close();
+    const used = this.#used() - this.#usedBefore;
+    const details = [
+      `p50 ${p50.toFixed(1)} ms`,
+      `p99 ${p99.toFixed(1)} ms`,
+      `${((used / calls) * 1e6).toFixed(0)} µs of the members' processor time for each call`,
+      `${((100 * this.putOff) / used).toFixed(0)}% of it between its turns`,
+      ...(failed > 0 ? [`${failed} failed`] : []),
+    ];
+    return { value: calls / seconds, detail: details.join(", ") };
+  }
+
+  #used(): number {
+    return this.#servers.endpoints.reduce((sum, _, place) => sum + this.#servers.processorSeconds(place), 0);
+  }
 }

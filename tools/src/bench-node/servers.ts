@@ -156,11 +156,15 @@ export class Servers {
 
   /** A member's processor time since its start, in seconds. */
   processorSeconds(place: number): number {
-    const pid = this.#members[place]?.process?.pid;
-    if (pid === undefined) return 0;
+    const child = this.#members[place]?.process;
+    if (child?.pid === undefined) return 0;
+    if (hasEnded(child))
+      throw new Error(
+        `A member of ${this.kind} has ended with ${child.exitCode ?? child.signalCode}, so there is no figure.`,
+      );
     // The process's name comes first. It may contain spaces, and ends with a bracket. The state and ten more fields precede
     // these two.
-    const [, rest = ""] = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ");
+    const [, rest = ""] = readFileSync(`/proc/${child.pid}/stat`, "utf8").split(") ");
     const [user, system] = rest.split(" ").slice(11, 13);
     return (Number(user) + Number(system)) / TICKS_PER_SECOND;
   }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { takeTurns } from "./turns.ts";
+import { fairSeconds, takeTurns } from "./turns.ts";
 
 /** Its turns take as long as asked for, and longer by the next of `extra`. */
 function taker(name: string, order: string[], extra: number[] = []) {
@@ -29,4 +29,31 @@ test("a turn is not longer than the whole time", async () => {
   const only = taker("a", []);
   await takeTurns([only], 0.5, 1);
   expect(only.seconds).toBe(0.5);
+});
+
+test.each([
+  [
+    [0, 0],
+    [10, 10],
+  ],
+  [
+    [3, 3],
+    [10, 10],
+  ],
+  [
+    [3, 1],
+    [11, 9],
+  ],
+  [
+    [4, 0, 0],
+    [12, 9, 9],
+  ],
+  [[0], [10]],
+])("loads of 10 s that put off %j processor seconds count as %j on two processors", (putOffs, seconds) => {
+  expect(
+    fairSeconds(
+      putOffs.map((putOff) => ({ seconds: 10, putOff })),
+      2,
+    ),
+  ).toEqual(seconds);
 });

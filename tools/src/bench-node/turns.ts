@@ -17,3 +17,18 @@ export async function takeTurns(takers: readonly TurnTaker[], seconds: number, t
     await next.run(Math.min(turnSeconds, seconds));
   }
 }
+
+/**
+ * The time that each load would have taken if no work had been put off. What its servers do between its turns is added to its own
+ * time, and taken from that of the others, which it has slowed.
+ *
+ * @param loads each with the processor time of its servers between its turns
+ */
+export function fairSeconds(
+  loads: readonly { readonly seconds: number; readonly putOff: number }[],
+  processors: number,
+): readonly number[] {
+  const all = loads.reduce((sum, { putOff }) => sum + putOff, 0);
+  const others = Math.max(1, loads.length - 1);
+  return loads.map(({ seconds, putOff }) => seconds + (putOff - (all - putOff) / others) / processors);
+}
