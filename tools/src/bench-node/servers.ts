@@ -160,7 +160,7 @@ export class Servers {
     if (child?.pid === undefined) return 0;
     if (hasEnded(child))
       throw new Error(
-        `A member of ${this.kind} has ended with ${child.exitCode ?? child.signalCode}, so there is no figure.`,
+        `A member of ${this.kind} exited (${child.exitCode ?? child.signalCode}), so its processor time is unknown.`,
       );
     // The process's name comes first. It may contain spaces, and ends with a bracket. The state and ten more fields precede
     // these two.
