@@ -12,7 +12,8 @@ import { jobTitle } from "./jobs.ts";
 import type { Job, JobResult } from "./jobs.ts";
 import { compileModules } from "../mutants/compile.ts";
 import type { CompiledModules } from "../mutants/compile.ts";
-import { compileMutant } from "../mutants/load-mutant.ts";
+import { compileEdits } from "../mutants/compile-edits.ts";
+import { Edit } from "../mutants/edit.ts";
 import { ProvedModels } from "./proved-models.ts";
 import type { ProvedModel } from "./proved-models.ts";
 import { engineSource } from "../workers/fresh-engine.ts";
@@ -86,7 +87,7 @@ export class Pool {
     });
     // Models come first in most runs, so this is done by the time that a thread needs it.
     const modules = compileModules(specsOfMutants(jobs));
-    const edits = compileInTurn(jobs, modules, signal);
+    const edits = editsOf(jobs, modules, signal);
     const proved = new ProvedModels();
     const usersSpecs = await usersSpecsOf(jobs);
     const queue = new JobQueue(jobs, usersSpecs);
@@ -101,7 +102,7 @@ export class Pool {
           const index = queue.next(thread);
           if (index === null) break;
           const job = jobs[index] as Job;
-          const edited = await edits[index];
+          const edited = await edits.get(job);
           thread.useFor(usersSpecs.has(job.files.specFile) ? job.files.specFile : SHIPPED);
           if (job.type === "mutant") thread.useModules(await modules);
           // Then the thread has ended, and would never answer.
@@ -149,21 +150,19 @@ function specsOfMutants(jobs: readonly Job[]): readonly string[] {
   return [...new Set(jobs.flatMap((job) => (job.type === "mutant" ? [job.files.specFile] : [])))];
 }
 
-/** Compiles the edits of all mutants, by job, in their order. A thread that did this itself would wait each time. */
-function compileInTurn(
+/**
+ * Compiles the edits of all mutants, by job. A thread that did this itself would wait each time. One that gets no code finds and reports
+ * the reason.
+ */
+function editsOf(
   jobs: readonly Job[],
   modules: Promise<unknown>,
   signal: AbortSignal,
-): readonly (Promise<string | null> | null)[] {
-  let last: Promise<unknown> = modules;
-  return jobs.map((job) => {
-    if (job.type === "model") return null;
-    const compile = (): Promise<string | null> | null => (signal.aborted ? null : compileMutant(job.files, job.mutant));
-    // A thread that gets no code finds and reports the reason.
-    const edit = last.then(compile).catch(() => null);
-    last = edit;
-    return edit;
-  });
+): ReadonlyMap<Job, Promise<string | null> | undefined> {
+  const mutants = jobs.filter((job) => job.type === "mutant");
+  const edits = mutants.map(({ files, mutant }) => new Edit(files.mutantsFile, mutant));
+  const codes = compileEdits(edits, modules, signal);
+  return new Map(mutants.map((job, index) => [job, codes[index]]));
 }
 
 /** Stands for all specs that are shipped, which change nothing that they share. */

@@ -131,7 +131,7 @@ export async function compileEdited(path: string, plugin: Plugin): Promise<strin
 }
 
 /** The compiled modules at these paths, in their order. */
-async function codesOf(paths: readonly string[], plugins: Plugin[] = []): Promise<readonly string[]> {
+export async function codesOf(paths: readonly string[], plugins: Plugin[] = []): Promise<readonly string[]> {
   const entryPoints = paths.map((path, index) => ({ in: path, out: `${index}` }));
   const options = { ...ONE_BY_ONE, ...OLDER_FORMAT, entryPoints, plugins, metafile: true } as const;
   const { outputFiles, metafile } = await esbuild().build(options);

@@ -1,4 +1,4 @@
-import { existsSync, realpathSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { dirname, join, relative, resolve } from "node:path";
@@ -29,6 +29,11 @@ export class Edit {
         });
       },
     };
+  }
+
+  /** The text of its file with the edit. @throws UserError if the text to replace is not there exactly once */
+  editedText(): string {
+    return this.#applyTo(readFileSync(this.file, "utf8"));
   }
 
   #applyTo(content: string): string {
