@@ -101,3 +101,34 @@ test("a module that awaits can't be compiled by itself", async () => {
   const sources = new Sources({ "a.ts": `export default await Promise.resolve(1);` });
   await expect(sources.linker()).rejects.toThrow("can't be compiled");
 });
+
+test.each([
+  ["a variable", `export let value = () => 1; export function change() { value = () => 2; }`],
+  ["a variable with another name", `let own = 1; export { own as read }; export const value = () => 0;`, "read"],
+  ["a function", `export function value() { return 1; } export function change() { value = () => 2; }`],
+])("%s that is exported can still change, also if other modules pass it on", async (_, source, name = "value") => {
+  const own = name === "value" ? source : `${source} export function change() { own++; }`;
+  const read = (from: string) => `(typeof ${from}.${name} === "function" ? ${from}.${name}() : ${from}.${name})`;
+  const sources = new Sources({
+    "a.ts": `import * as b from "./b.ts"; import * as c from "./c.ts"; import * as d from "./d.js";
+      d.change(); export default [${["b", "c", "d"].map(read).join()}];`,
+    "b.ts": `export * from "./c.ts";`,
+    "c.ts": `export { ${name} } from "./d.js";`,
+    "d.js": own,
+  });
+
+  expect(await sources.load(await sources.linker(), "d.js", own)).toEqual([2, 2, 2]);
+});
+
+test("exports that can't change are plain fields, which are faster", async () => {
+  const sources = new Sources({
+    "a.ts": `export { b } from "./b.ts"; export * as all from "./b.ts"; export function f() {} export class C {}
+      import { isEqual } from "@quorate/checker"; export const same = isEqual(1, 1); export default () => module.exports;`,
+    "b.ts": `export const b = 1;`,
+  });
+
+  const exportsOf = (await sources.load(await sources.linker(), "b.ts", "export const b = 2;")) as () => object;
+
+  expect(exportsOf()).toMatchObject({ b: 2, same: true, all: { b: 2 } });
+  expect(Object.values(Object.getOwnPropertyDescriptors(exportsOf())).filter((field) => "get" in field)).toEqual([]);
+});

@@ -6,11 +6,19 @@ import { pathToFileURL } from "node:url";
 import * as checker from "../index.ts";
 import { CHECKER } from "./compile.ts";
 import type { CompiledModules } from "./compile.ts";
+import { hasFixedExports, withoutGetters } from "./fixed-exports.ts";
 import { OLDER_PLACE, PLACE, placeOf, withPrefix } from "./place.ts";
 import type { Place } from "./place.ts";
 
 interface Module {
   exports: unknown;
+}
+
+/** A module's code, ready to be run. */
+interface Prepared {
+  readonly evaluate: Evaluate;
+  /** See `hasFixedExports`. */
+  readonly isFixed: boolean;
 }
 
 type Evaluate = (
@@ -22,13 +30,16 @@ type Evaluate = (
   folder: string,
 ) => void;
 
+/** The exports that are known never to change. */
+const fixed = new WeakSet<object>();
+
 /** An edit imports a module that is not among the compiled ones. */
 export class UnknownImport extends Error {}
 
 export class Linker {
   readonly #modules: CompiledModules;
   readonly #importers = new Map<string, string[]>();
-  #functions = new Map<string, Evaluate>();
+  #prepared = new Map<string, Prepared>();
   /** The modules without an edit. */
   readonly #shared = new Map<string, Module>([[CHECKER, { exports: { ...checker } }]]);
 
@@ -60,11 +71,9 @@ export class Linker {
         module = { exports: {} };
         // Modules may import each other in a circle.
         loaded.set(path, module);
-        const evaluate = path === edited ? this.#functionOf(path, code) : this.#functionAt(path);
-        const require = (name: string): unknown => required(path, name);
-        require.resolve = (name: string): string => createRequire(path).resolve(name);
+        const prepared = path === edited ? this.#prepare(path, code) : this.#preparedAt(path);
         try {
-          evaluate(module, module.exports, require, placeOf(path), path, dirname(path));
+          run(prepared, module, path, (name) => required(path, name));
         } catch (error) {
           // The next mutant must not get half of it.
           loaded.delete(path);
@@ -91,7 +100,7 @@ export class Linker {
   /** A linker that shares no evaluated modules with this one. */
   fresh(): Linker {
     const linker = new Linker(this.#modules);
-    linker.#functions = this.#functions;
+    linker.#prepared = this.#prepared;
     return linker;
   }
 
@@ -103,22 +112,39 @@ export class Linker {
     return reached;
   }
 
-  #functionAt(path: string): Evaluate {
-    let found = this.#functions.get(path);
+  #preparedAt(path: string): Prepared {
+    let found = this.#prepared.get(path);
     if (found === undefined) {
-      found = this.#functionOf(path, this.#modules.get(path)?.code ?? "");
-      this.#functions.set(path, found);
+      found = this.#prepare(path, this.#modules.get(path)?.code ?? "");
+      this.#prepared.set(path, found);
     }
     return found;
   }
 
-  #functionOf(path: string, code: string): Evaluate {
-    return functionOf(path, code, this.#isStrict(path));
+  #prepare(path: string, code: string): Prepared {
+    const isStrict = this.#isStrict(path);
+    return { evaluate: functionOf(path, code, isStrict), isFixed: isStrict && hasFixedExports(code) };
   }
 
   #isStrict(path: string): boolean {
     return this.#modules.get(path)?.isStrict === true;
   }
+}
+
+/** Runs a module's code. @param required gives the exports of another module */
+function run({ evaluate, isFixed }: Prepared, module: Module, path: string, required: (name: string) => unknown): void {
+  let staysSame = isFixed;
+  const require = (name: string): unknown => {
+    const exported = required(name);
+    // The module may pass them on as its own.
+    staysSame &&= isBuiltin(name) || name === CHECKER || fixed.has(exported as object);
+    return exported;
+  };
+  require.resolve = (name: string): string => createRequire(path).resolve(name);
+  evaluate(module, module.exports, require, placeOf(path), path, dirname(path));
+  if (!staysSame) return;
+  module.exports = withoutGetters(module.exports);
+  fixed.add(module.exports as object);
 }
 
 /** A module's code as a function. Only for evaluated text does Node 20 use the map to the lines of the source. */
