@@ -5,8 +5,8 @@ import { duePlaces, PLACES_A_WORD } from "./bag.ts";
 
 const BAG_AT = 2;
 
-test("the due places are the first of each message that its receiver does not ignore, across any number of words", () => {
-  const envelope = fc.nat(20);
+test("the due places have the messages that their receivers do not ignore, across any number of words", () => {
+  const envelope = fc.nat(80);
   fc.assert(
     fc.property(
       fc.array(envelope, { maxLength: 90 }),
@@ -17,23 +17,18 @@ test("the due places are the first of each message that its receiver does not ig
         const words = Int32Array.from([99, 7, 8, ...bag]);
         const cursor = { words, at: 1, length: words.length - 1 };
         const outcomes = {
-          nodes: 2,
           // Messages with even numbers go to the node in local state 7, the others to the one in local state 8.
-          receivers: Int32Array.from({ length: 21 }, (_, message) => message % 2),
-          columns: Int32Array.from({ length: 21 }, (_, message) => message >> 1),
+          receivers: Int32Array.from({ length: 81 }, (_, message) => message % 2),
           ignored: new BitMatrix(),
         };
-        outcomes.ignored.cover(17, 10);
-        for (const message of ignored) outcomes.ignored.add((7 + (message % 2)) * 2 + (message % 2), message >> 1);
+        outcomes.ignored.cover(8, 80);
+        for (const message of ignored) outcomes.ignored.add(7 + (message % 2), message);
         const due: number[] = [];
         for (let first = BAG_AT; first < cursor.length; first += PLACES_A_WORD) {
-          const mask = duePlaces(cursor, BAG_AT, first, outcomes, passes);
+          const mask = duePlaces(cursor, first, outcomes, passes);
           for (let bit = 0; bit < PLACES_A_WORD; bit++) if ((mask & (1 << bit)) !== 0) due.push(first + bit);
         }
-        const expected = bag.flatMap((message, index) => {
-          const isDue = bag.indexOf(message) === index && !(passes && ignored.includes(message));
-          return isDue ? [BAG_AT + index] : [];
-        });
+        const expected = bag.flatMap((message, index) => (passes && ignored.includes(message) ? [] : [BAG_AT + index]));
         expect(due).toEqual(expected);
       },
     ),

@@ -11,34 +11,30 @@ export const NO_ENVELOPE = 0x7fff_ffff;
 
 /**
  * The places of the bag, for one word of bits from `first` on, whose message may change something. Leaves out messages that the
- * receiver is known to ignore, and repeats of the same message. Most messages are ignored and a processor can't predict which,
+ * receiver is known to ignore. Most messages are ignored and a processor can't predict which,
  * so the code has no branch for it. It runs for each message of each state, so it looks into the matrix itself.
  *
- * @param bagAt where the bag begins
  * @param passesIgnored whether to skip ignored messages, which is right if they can't be lost either
  */
 export function duePlaces(
   { words, at, length }: Cursor,
-  bagAt: number,
   first: number,
-  outcomes: Pick<Outcomes, "receivers" | "columns" | "ignored" | "nodes">,
+  outcomes: Pick<Outcomes, "receivers" | "ignored">,
   passesIgnored: boolean,
 ): number {
-  const { receivers, columns, nodes } = outcomes;
-  const { words: ignored, shift } = outcomes.ignored;
-  const end = Math.min(length, first + PLACES_A_WORD);
-  const passes = passesIgnored ? 1 : 0;
-  let previous = first === bagAt ? NO_ENVELOPE : (words[at + first - 1] as number);
-  let undue = 0;
-  for (let place = first; place < end; place++) {
-    const envelope = words[at + place] as number;
-    const receiver = receivers[envelope] as number;
-    const column = columns[envelope] as number;
-    const row = (Math.imul(words[at + receiver] as number, nodes) + receiver) | 0;
-    const isIgnored = (ignored[((row << shift) + (column >>> 5)) | 0] as number) >>> column;
-    const isSame = ((envelope ^ previous) - 1) >>> 31;
-    undue |= (isSame | (isIgnored & passes)) << (place - first);
-    previous = envelope;
+  const count = Math.min(length - first, PLACES_A_WORD);
+  if (!passesIgnored) return (-1 >>> (PLACES_A_WORD - count)) | 0;
+  const { receivers } = outcomes;
+  const ignored = outcomes.ignored.words;
+  // With `| 0`, V8 checks here that they are integers, and not in each round.
+  const shift = outcomes.ignored.shift | 0;
+  const state = at | 0;
+  const begin = (state + first) | 0;
+  let due = 0;
+  for (let place = (begin + count - 1) | 0; place >= begin; place = (place - 1) | 0) {
+    const envelope = words[place] as number;
+    const local = words[(state + (receivers[envelope] as number)) | 0] as number;
+    due = (due << 1) | ((~(ignored[((local << shift) + (envelope >> 5)) | 0] as number) >> envelope) & 1);
   }
-  return ~undue & (-1 >>> (PLACES_A_WORD - end + first));
+  return due;
 }

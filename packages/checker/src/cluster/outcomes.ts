@@ -74,17 +74,14 @@ export class Outcomes {
   readonly #known = new RowMap();
   /** The same for `beforeSearch`. */
   readonly #knownBefore = new RowMap();
-  /** By node: how many messages to it there are. */
-  readonly #received: number[];
   readonly #receipts: number[] = [];
   readonly #hasher: Hasher;
-  /** By message: its sender, its receiver, and its number among the messages to the same node. */
+  /** By message: its sender and its receiver. */
   senders: Int32Array = new Int32Array(64);
   receivers: Int32Array = new Int32Array(64);
-  columns: Int32Array = new Int32Array(64);
   /**
-   * The deliveries that are known to change nothing and to have no effect, and are no transitions. Most are like that. A row is a
-   * node's local state, see `rowOf`, and a column is a message to this node.
+   * The deliveries that are known to change nothing and to have no effect, and are no transitions. Most are like that. A column is a
+   * message, and a row is a local state of its receiver.
    */
   readonly ignored: BitMatrix = new BitMatrix();
   readonly #order: "none" | "fifo";
@@ -124,7 +121,6 @@ export class Outcomes {
     });
     this.#nodes = new Map(entries.map(([id], index) => [id, index]));
     this.locals = entries.map(([id]) => new Table(`node ${id}`, hasher));
-    this.#received = entries.map(() => 0);
   }
 
   /** The index of a node by name, or ABSENT. */
@@ -211,8 +207,7 @@ export class Outcomes {
   #learn(node: number, local: number, what: number): number {
     const outcome = this.#compute(node, local, what);
     this.#known.add(this.rowOf(node, local), keyOf(what), outcome);
-    if (what >= 0 && outcome === NOTHING_HAPPENS)
-      this.ignored.add(this.rowOf(node, local), this.columns[what] as number);
+    if (what >= 0 && outcome === NOTHING_HAPPENS) this.ignored.add(local, what);
     return outcome;
   }
 
@@ -295,7 +290,7 @@ export class Outcomes {
     }
     this.events.push(frozen(event));
     this.before.push(this.rowOf(node, before));
-    this.ignored.cover(this.rowOf(node, next), 0);
+    this.ignored.cover(next, 0);
     const table = this.locals[node] as Table<Local>;
     const localLo = (table.lo[next] as number) - (table.lo[before] as number);
     const localHi = (table.hi[next] as number) - (table.hi[before] as number);
@@ -349,15 +344,10 @@ export class Outcomes {
     if (id >= this.senders.length) {
       this.senders = grown(this.senders);
       this.receivers = grown(this.receivers);
-      this.columns = grown(this.columns);
     }
-    const receiver = this.nodeIndex(envelope.to);
     this.senders[id] = this.nodeIndex(envelope.from);
-    this.receivers[id] = receiver;
-    const column = this.#received[receiver] ?? 0;
-    this.columns[id] = column;
-    this.#received[receiver] = column + 1;
-    this.ignored.cover(0, column);
+    this.receivers[id] = this.nodeIndex(envelope.to);
+    this.ignored.cover(0, id);
     return id;
   }
 }

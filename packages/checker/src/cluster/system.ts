@@ -349,10 +349,12 @@ export class ClusterSystem implements System, ClusterLayout {
     for (let first = this.slots; first < length; first += PLACES_A_WORD) {
       const maySleep = sleeps && first === this.slots;
       const asleep = maySleep ? this.from.notes.asleep : 0;
-      for (let due = duePlaces(this.from, this.slots, first, this.outcomes, passesIgnored); due !== 0; due &= due - 1) {
+      for (let due = duePlaces(this.from, first, this.outcomes, passesIgnored); due !== 0; due &= due - 1) {
         const bit = due & -due;
         const place = first + 31 - Math.clz32(bit);
         const envelope = words[at + place] as number;
+        // Equal messages have the same fates.
+        if (place > this.slots && envelope === words[at + place - 1]) continue;
         const found = this.#fates(sink, envelope, place, (asleep & bit) !== 0, conditions, cut);
         if (found && maySleep) this.#writer.sleepers.putPlaceToSleep(place - first);
       }
