@@ -4,6 +4,7 @@ import type { Signature } from "@quorate/core";
 import type { FingerprintedCursor, Predicate } from "../engine/system.ts";
 import type { Cursor } from "../engine/frontier.ts";
 import { named } from "../engine/named.ts";
+import { ABSENT, PairMap } from "../engine/pair-map.ts";
 import { isEqual } from "../values/equal.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
@@ -22,6 +23,8 @@ export class NodeSteps {
   readonly #missingFields: MissingFields | null;
   /** Whether any step so far breaks a property. Until then the predicates need not call them. */
   #isAnyBroken = false;
+  /** By node: the pairs of local states that keep all properties. Many happenings lead from one to the same other one. */
+  readonly #kept: PairMap[] = [];
   /** What properties have thrown, by step. */
   readonly #errors = new Map<string, EvaluationError>();
 
@@ -42,10 +45,15 @@ export class NodeSteps {
    * the step may be computed only to look ahead, such as a timeout beyond its budget.
    */
   isBroken(node: number, before: number, after: number): boolean {
-    if (this.#properties.length === 0) return false;
+    if (this.#properties.length === 0 || before === after) return false;
+    const kept = (this.#kept[node] ??= new PairMap());
+    if (kept.get(before, after) !== ABSENT) return false;
     const views = this.#viewsOf(node, before, after);
     try {
-      if (views === null || this.#properties.every((property) => this.#keeps(property, views))) return false;
+      if (views === null || this.#properties.every((property) => this.#keeps(property, views))) {
+        kept.add(before, after, 0);
+        return false;
+      }
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
       this.#errors.set(`${node} ${before} ${after}`, error);
