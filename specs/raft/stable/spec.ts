@@ -1,4 +1,4 @@
-import { choice, cluster, flag, integer, spec } from "@quorate/checker";
+import { choice, cluster, flag, integer, projection, spec } from "@quorate/checker";
 import type { ClusterState, NodeView } from "@quorate/checker";
 import { leaderOf, log } from "@quorate/core";
 import type { Plain, Raft } from "@quorate/core";
@@ -69,7 +69,7 @@ export default spec({
       fairness: { restart: "weak" },
       clients: broadcasting(commands, nodes),
       observers: { reign: reignObserver(LASTING) },
-      constraint: (s) => s.nodes.every(({ disk }) => disk.term <= given.terms),
+      constraint: (s) => s.nodes.map(termOf).every((term) => term <= given.terms),
       eventually: { settles: ({ history }) => history.reign.heartbeats === LASTING },
       ...(commands.length > 0
         ? {
@@ -84,6 +84,8 @@ export default spec({
     });
   },
 });
+
+const termOf = projection(({ disk }: NodeView<Raft>) => disk.term);
 
 function beginningOf(
   begin: "new" | "laggard" | "unaware",

@@ -35,10 +35,13 @@ export class Components {
     const { setOf } = this;
     const [found, lowest, next] = [this.#found, this.#lowest, this.#next];
     const whole = ++this.#sets;
-    for (const state of states) {
+    for (let index = 0; index < states.length; index++) {
+      const state = states[index] as number;
       setOf[state] = whole;
       found[state] = 0;
     }
+    /** Most components are single states, and a list for each would take longer than to find them. */
+    const single = new Int32Array(1);
     /** The states on the current path, and those whose component is not complete yet. */
     const path = new Int32Array(states.length);
     const open = new Int32Array(states.length);
@@ -49,7 +52,8 @@ export class Components {
       path[deep++] = state;
       open[opened++] = state;
     };
-    for (const root of states) {
+    for (let index = 0; index < states.length; index++) {
+      const root = states[index] as number;
       if (found[root] !== 0) continue;
       enter(root);
       while (deep > 0) {
@@ -74,7 +78,8 @@ export class Components {
         const end = opened;
         do setOf[open[--opened] as number] = set;
         while (open[opened] !== state);
-        visit(open.subarray(opened, end), set);
+        single[0] = state;
+        visit(end - opened === 1 ? single : open.subarray(opened, end), set);
       }
     }
   }

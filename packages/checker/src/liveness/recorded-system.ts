@@ -20,6 +20,8 @@ import type { Mark } from "./graph.ts";
 import { TimerSink } from "./timer-sink.ts";
 import { TransitionSink } from "./transition-sink.ts";
 
+type Writable<T> = { -readonly [Field in keyof T]: T[Field] };
+
 /** A part of a system: one property, and the states to begin with or to stay in. */
 export interface Scope {
   readonly property: RunProperty;
@@ -53,6 +55,8 @@ export class RecordedSystem implements System {
   readonly #scope: Scope | null;
   readonly #timers: TimerSink;
   readonly #transitions: TransitionSink;
+  /** By property: its mark in the expanded state. */
+  readonly #marks: readonly Writable<Mark>[];
   #initialStates = 0;
   /** The first state of the next level. */
   #levelEnd = 0;
@@ -74,6 +78,7 @@ export class RecordedSystem implements System {
     this.runs = scope === null ? system.runs : [scope.property];
     this.tasks = system.tasks;
     this.graph = new Graph(this.runs);
+    this.#marks = this.runs.map(() => ({ condition: false, goal: false, decided: 0 }));
     this.#timers = new TimerSink(system);
     this.#transitions = new TransitionSink(system, this.graph, this.#timers, scope?.isWithin ?? null);
   }
@@ -119,10 +124,9 @@ export class RecordedSystem implements System {
       graph.levels.push(state);
       this.#levelEnd = graph.numbers.size;
     }
-    const marks = this.#marksOf(state);
-    graph.addState(marks);
     // A run that has met every goal needs no further look.
-    const isOver = marks.every(({ goal }) => goal);
+    const isOver = this.#mark(state);
+    graph.addState(this.#marks);
     if (!isOver) this.#timers.look();
     this.#transitions.begin(sink, !isOver);
     this.#system.successors(this.#transitions);
@@ -156,19 +160,28 @@ export class RecordedSystem implements System {
     return this.#system.describeAction(action, detail);
   }
 
-  /** Tests the properties in the state at `from`, which is the one with this number. */
-  #marksOf(state: number): readonly Mark[] {
-    const { from, to } = this;
+  /** Tests the properties in the state at `from`, which is the one with this number. @returns whether all goals hold */
+  #mark(state: number): boolean {
+    const { from, to, runs } = this;
     to.words = from.words;
     to.at = from.at;
     to.length = from.length;
     const isInitial = state < this.#initialStates;
-    return this.runs.map((property): Mark => {
-      // Valency depends on all transitions, so it has no goal after which they don't matter.
-      if (property.kind === "valency") return { condition: isInitial, goal: false, decided: property.decisions.made() };
-      const { kind, when, goal } = property;
-      const condition = when === null ? kind === "alwaysPossible" || isInitial : when.test();
-      return { condition, goal: goal.test(), decided: 0 };
-    });
+    let isOver = true;
+    for (let index = 0; index < runs.length; index++) {
+      const property = runs[index] as RunProperty;
+      const mark = this.#marks[index] as Writable<Mark>;
+      if (property.kind === "valency") {
+        // Valency depends on all transitions, so it has no goal after which they don't matter.
+        mark.condition = isInitial;
+        mark.decided = property.decisions.made();
+      } else {
+        const { kind, when, goal } = property;
+        mark.condition = when === null ? kind === "alwaysPossible" || isInitial : when.test();
+        mark.goal = goal.test();
+      }
+      isOver &&= mark.goal;
+    }
+    return isOver;
   }
 }

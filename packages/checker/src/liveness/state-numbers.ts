@@ -5,7 +5,10 @@ export class StateNumbers {
   /** By number: the halves of the fingerprint. */
   readonly lo: WordList = new WordList();
   readonly hi: WordList = new WordList();
-  /** Numbers, each plus one, in the slot given by the low bits of `lo`, or soon after it; 0 means empty. */
+  /**
+   * Numbers, each plus one, in the slot given by the low bits of `lo`, or soon after it; 0 means empty. The bits that no number needs are
+   * those of `hi`, so that other states are ruled out without a look at the lists.
+   */
   #slots = new Int32Array(256);
 
   get size(): number {
@@ -17,13 +20,14 @@ export class StateNumbers {
     const slots = this.#slots;
     const mask = slots.length - 1;
     let slot = lo & mask;
-    for (let number = slots[slot] as number; number !== 0; number = slots[slot] as number) {
-      if (this.lo.words[number - 1] === lo && this.hi.words[number - 1] === hi) return number - 1;
+    for (let entry = slots[slot] as number; entry !== 0; entry = slots[slot] as number) {
+      const number = (entry & mask) - 1;
+      if (((entry ^ hi) & ~mask) === 0 && this.lo.words[number] === lo && this.hi.words[number] === hi) return number;
       slot = (slot + 1) & mask;
     }
     this.lo.push(lo);
     this.hi.push(hi);
-    slots[slot] = this.size;
+    slots[slot] = (hi & ~mask) | this.size;
     if (this.size * 2 > slots.length) this.#grow();
     return this.size - 1;
   }
@@ -34,7 +38,7 @@ export class StateNumbers {
     for (let number = 0; number < this.size; number++) {
       let slot = (this.lo.words[number] as number) & mask;
       while (slots[slot] !== 0) slot = (slot + 1) & mask;
-      slots[slot] = number + 1;
+      slots[slot] = ((this.hi.words[number] as number) & ~mask) | (number + 1);
     }
     this.#slots = slots;
   }
