@@ -1,31 +1,38 @@
 import type { Cursor } from "../engine/frontier.ts";
-import { partOf, REMAINDER } from "../engine/reads.ts";
+import { REMAINDER, SLOT_BITS } from "../engine/reads.ts";
 
 /** A copy of the state that was expanded last. The next one is similar, so most of the actions' results can be reused. */
 export class ExpandedState {
-  readonly #slots: number;
+  /** The number of slots that are parts of their own. */
+  readonly #own: number;
   #words = new Int32Array(0);
   #length = 0;
 
   constructor(slots: number) {
-    this.#slots = slots;
+    this.#own = Math.min(slots, SLOT_BITS);
   }
 
   /** Replaces it by the next one, and returns the parts in which they differ. */
   replace({ words, at, length }: Cursor): number {
     if (length > this.#words.length) this.#grow(length);
     const kept = this.#words;
-    const slots = this.#slots;
-    let parts = length === this.#length ? 0 : REMAINDER;
-    for (let place = 0; place < length; place++) {
-      const word = words[at + place] as number;
-      const difference = word ^ (kept[place] as number);
-      // All bits if they differ. A processor can't predict which ones do, so the code has no branch for it.
-      parts |= ((difference | -difference) >> 31) & (place < slots ? partOf(place) : REMAINDER);
+    const own = this.#own | 0;
+    const state = at | 0;
+    let parts = 0;
+    let remainder = length ^ this.#length;
+    // A processor can't predict which words differ, so the loops have no branch for it.
+    for (let place = 0; place < own; place++) {
+      const word = words[(state + place) | 0] as number;
+      parts |= ((0 - (word ^ (kept[place] as number))) >>> 31) << place;
+      kept[place] = word;
+    }
+    for (let place = own; place < length; place++) {
+      const word = words[(state + place) | 0] as number;
+      remainder |= word ^ (kept[place] as number);
       kept[place] = word;
     }
     this.#length = length;
-    return parts;
+    return remainder === 0 ? parts : parts | REMAINDER;
   }
 
   #grow(length: number): void {
