@@ -7,3 +7,17 @@ const require = createRequire(import.meta.url);
 export function esbuild(): typeof Esbuild {
   return require("esbuild") as typeof Esbuild;
 }
+
+/**
+ * Makes a call that may start esbuild's process, which then collects garbage less often. With the default of its language, Go, that is a
+ * third of its time. No other process gets the setting.
+ */
+export function withLessCollecting<T>(call: () => T): T {
+  if (process.env["GOGC"] !== undefined) return call();
+  process.env["GOGC"] = "400";
+  try {
+    return call();
+  } finally {
+    delete process.env["GOGC"];
+  }
+}

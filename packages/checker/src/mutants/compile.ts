@@ -6,7 +6,7 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { BuildOptions, OnResolveResult, Plugin } from "esbuild";
 import { AS_IN_NODE, usersConditions } from "../catalog/resolving.ts";
-import { esbuild } from "../esbuild.ts";
+import { esbuild, withLessCollecting } from "../esbuild.ts";
 import { PLACE_NAMES } from "./place.ts";
 
 /** A module in the older format, which can be evaluated again beside its first copy. */
@@ -83,18 +83,20 @@ export function withoutChecker(instead: OnResolveResult): Plugin {
  */
 export async function compileModules(specFiles: readonly string[]): Promise<CompiledModules | null> {
   try {
-    const { metafile } = await esbuild().build({
-      ...FINDING,
-      entryPoints: [...specFiles],
-      bundle: true,
-      // Without it, each spec's bundle would contain the same modules again.
-      splitting: true,
-      format: "esm",
-      outdir: "/",
-      metafile: true,
-      loader: { ".node": "empty" },
-      plugins: [withoutChecker({ path: CHECKER, external: true }), AS_IN_NODE],
-    });
+    const { metafile } = await withLessCollecting(() =>
+      esbuild().build({
+        ...FINDING,
+        entryPoints: [...specFiles],
+        bundle: true,
+        // Without it, each spec's bundle would contain the same modules again.
+        splitting: true,
+        format: "esm",
+        outdir: "/",
+        metafile: true,
+        loader: { ".node": "empty" },
+        plugins: [withoutChecker({ path: CHECKER, external: true }), AS_IN_NODE],
+      }),
+    );
     // Node loads native addons itself.
     const modules = Object.entries(metafile.inputs).filter(([path]) => !path.endsWith(".node"));
     const codes = await codesOf(modules.map(([path]) => resolve(path)));
