@@ -1,4 +1,5 @@
 import { hasMemoryFor } from "../free-memory.ts";
+import { smallestGapIn } from "./smallest-gap.ts";
 
 /** A fuller set grows, and is then a little more than half full: 16 bytes a state at worst, 11 at best. */
 const LOAD_MAX = 0.8;
@@ -148,30 +149,7 @@ export class VisitedSet {
 
   /** The smallest distance between two fingerprints, read as unsigned 64-bit integers; 2^64 if there are fewer than two. */
   smallestGap(): number {
-    let smallest = 2 ** 64;
-    // In several calls, since V8 would only compile a single long one when it is nearly over.
-    for (let from = 0; from < this.#tags.length; from += STRETCH) {
-      const end = Math.min(from + STRETCH, this.#tags.length);
-      smallest = Math.min(smallest, smallestGapNearby(this.#tags, this.#lanes, from, end, this.#scale));
-    }
-    const slotWidth = 2 ** 64 / this.#capacity;
-    return smallest < slotWidth / 2 ? smallest : this.#smallestGapSorted();
-  }
-
-  /** The same by sorting, for sets whose fingerprints are all far apart. Only small sets are like that. */
-  #smallestGapSorted(): number {
-    const all = new BigUint64Array(this.#tags.reduce((count, tag) => (tag === 0 ? count : count + 1), 0));
-    let filled = 0;
-    for (const [slot, tag] of this.#tags.entries()) {
-      if (tag === 0) continue;
-      const [lo, hi] = [this.#lanes[slot * 2] as number, this.#lanes[slot * 2 + 1] as number];
-      all[filled++] = (BigInt(hi >>> 0) << 32n) + BigInt(lo >>> 0);
-    }
-    all.sort();
-    return all.reduce(
-      (smallest, value, at) => (at === 0 ? smallest : Math.min(smallest, Number(value - (all[at - 1] ?? 0n)))),
-      2 ** 64,
-    );
+    return smallestGapIn(this.tables);
   }
 
   /**
@@ -260,31 +238,4 @@ function moveStretch(
     toLanes[to * 2 + 1] = hi;
   }
   return true;
-}
-
-/**
- * The smallest distance from a fingerprint in this range of slots to one before it, back to the slot before its own. If two are
- * closer to each other than slots are, this finds them.
- */
-function smallestGapNearby(tags: Uint8Array, lanes: Int32Array, begin: number, end: number, scale: number): number {
-  let smallest = 2 ** 64;
-  // If the high halves differ by more, the gap is not smaller. That excludes nearly all without reading the low halves.
-  let apartMax = 2 ** 31 - 1;
-  for (let slot = begin; slot < end; slot++) {
-    if (tags[slot] === 0) continue;
-    const hi = lanes[slot * 2 + 1] as number;
-    for (let other = Math.max(0, (((hi >>> 0) * scale) >>> 0) - 1); other < slot; other++) {
-      const apart = (hi - (lanes[other * 2 + 1] as number)) | 0;
-      if (apart > apartMax || apart < -apartMax || tags[other] === 0) continue;
-      const gap = gapBetween(lanes[other * 2] as number, lanes[other * 2 + 1] as number, lanes[slot * 2] as number, hi);
-      smallest = Math.min(smallest, Math.abs(gap));
-      apartMax = Math.min(apartMax, Math.abs(apart) + 1);
-    }
-  }
-  return smallest;
-}
-
-/** How far the second of two fingerprints is above the first; exact if they are close. */
-function gapBetween(lo: number, hi: number, nextLo: number, nextHi: number): number {
-  return ((nextHi >>> 0) - (hi >>> 0)) * 2 ** 32 + ((nextLo >>> 0) - (lo >>> 0));
 }
