@@ -102,7 +102,7 @@ export default spec({
       always: {
         mutex: (s) => s.crit.size <= 1,
         /** A channel never contains two messages of one type, so it has at most three. */
-        boundedNetwork: (s) => pairs.every((pair) => (s.network[pair]?.length ?? 0) <= 3),
+        boundedNetwork: ({ network }) => pairs.every((pair) => (network[pair]?.length ?? 0) <= 3),
       },
       sometimes: {
         inCriticalSection: (s) => s.crit.size === 1,

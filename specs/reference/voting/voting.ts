@@ -30,7 +30,10 @@ export function valuesOf(count: number): readonly Value[] {
 
 /** The ballots from 0 to `maxBallot`. */
 export function ballotsUpTo(maxBallot: number): readonly number[] {
-  return Array.from({ length: maxBallot + 1 }, (_, ballot) => ballot);
+  const ballots: number[] = [];
+  // Actions call this often, and `Array.from` takes ten times as long.
+  for (let ballot = 0; ballot <= maxBallot; ballot++) ballots.push(ballot);
+  return ballots;
 }
 
 /** The smallest majorities of `acceptors`. TLC tries each of them. */
