@@ -1,7 +1,7 @@
 // Puts sources and all that they import together with esbuild, so that they behave as they would in Node.
 // `bundle.d.mts` describes the functions.
-import { readFileSync } from "node:fs";
-import { dirname, join, relative, sep } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { dirname, join, posix, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 
@@ -43,7 +43,29 @@ const SCRIPT = {
 
 export async function bundleModules(options) {
   const placeOf = (path) => JSON.stringify({ url: pathToFileURL(path).href, filename: path, dirname: dirname(path) });
-  return await bundle(options, MODULES, placeOf);
+  const metafile = await bundle(options, MODULES, placeOf);
+  for (const [file, { entryPoint }] of Object.entries(metafile.outputs)) {
+    if (entryPoint?.startsWith("specs/")) dropIndirectImports(file, metafile.outputs);
+  }
+  return metafile;
+}
+
+/**
+ * esbuild lets a source's module import each shared file, also those that others import for it. That fixes their order, on which no spec
+ * depends, and Node takes a tenth of a second to look all of them up. Spaces take their place, so that sizes and maps stay right.
+ */
+function dropIndirectImports(file, outputs) {
+  const importsOf = (path) =>
+    outputs[path].imports.flatMap((other) =>
+      other.kind === "import-statement" && !other.external ? [other.path] : [],
+    );
+  const indirect = new Set(importsOf(file).flatMap(importsOf));
+  // A set's loop also visits what is added during it.
+  for (const path of indirect) for (const other of importsOf(path)) indirect.add(other);
+  const code = readFileSync(join(ROOT, file), "utf8").replaceAll(/^import "(\.[^"]+)";$/gm, (line, path) =>
+    indirect.has(posix.join(file, "..", path)) ? " ".repeat(line.length) : line,
+  );
+  writeFileSync(join(ROOT, file), code);
 }
 
 export async function bundleScript(options) {

@@ -212,3 +212,29 @@ test("a script is strict, as its sources are", () => {
   clone.write("word.ts", `export const word = () => (Object.freeze({ a: "one" }).a = "two");`);
   expect(clone.start().stderr).toContain("Cannot assign to read only property 'a'");
 });
+
+test("a spec's module imports no shared file that another one imports for it, and still runs all of them", () => {
+  const clone = new Clone("one");
+  mkdirSync(join(clone.root, "specs"));
+  const sources = {
+    far: `export const far = [];`,
+    near: `import { far } from "./far.ts"; far.push(1);`,
+    alone: "",
+    a: `import "./near.ts"; import "./alone.ts";`,
+    b: `import "./near.ts";`,
+    c: `import "./far.ts";`,
+    d: `import "./alone.ts";`,
+  };
+  for (const [name, source] of Object.entries(sources))
+    clone.write(`specs/${name}.ts`, `${source} console.log("${name}");`);
+  clone.write(
+    "start.mjs",
+    `import { readFileSync } from "node:fs"; import { compiledModules } from "./tools/compiled.mjs";
+    const sources = ["a", "b", "c", "d"].map((name) => new URL("specs/" + name + ".ts", import.meta.url).href);
+    const first = (await compiledModules("run", sources))[sources[0]];
+    await import(first);
+    console.log(readFileSync(new URL(first), "utf8").match(/^import "/gm).length);`,
+  );
+
+  expect(clone.start().stdout.trim().split("\n").sort()).toEqual(["2", "a", "alone", "far", "near"]);
+});

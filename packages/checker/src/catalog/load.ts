@@ -1,5 +1,6 @@
 /** Loads specs and mutants by path, directly from TypeScript. */
 
+import { existsSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { isMainThread } from "node:worker_threads";
 import { EXIT, UserError } from "../exit.ts";
@@ -17,6 +18,14 @@ export async function loadSpec({ specFile }: SpecFiles): Promise<Spec> {
   const spec = asSpec(specFile, await importDefault(specFile));
   await warnOfDuplicates(specFile);
   return spec;
+}
+
+/** Loads the shipped ones among these specs at the same time, so that none waits for the disk in turn. `loadSpec` reports any fault. */
+export async function loadShipped(specs: readonly SpecFiles[]): Promise<void> {
+  const load = async ({ specFile, mutantsFile }: SpecFiles): Promise<void> => {
+    if (await isShipped(specFile)) await Promise.all([specFile, mutantsFile].filter(existsSync).map(importDefault));
+  };
+  await Promise.allSettled(specs.map(load));
 }
 
 const examined = new Set<string>();

@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { findRoot, listSpecs } from "../catalog/catalog.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
-import { loadSpec } from "../catalog/load.ts";
+import { loadShipped, loadSpec } from "../catalog/load.ts";
 import type { Setting } from "../catalog/settings.ts";
 import { straySpecs } from "../catalog/stray-specs.ts";
 import { drawingOf } from "../diagram/drawing.ts";
@@ -45,7 +45,9 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   const all: Job[] = [];
   // One of them must not hide the results of all others.
   const unloadable: { readonly files: SpecFiles; readonly error: UserError }[] = [];
-  for (const files of listSpecs(folder)) {
+  const specs = listSpecs(folder);
+  await loadShipped(specs);
+  for (const files of specs) {
     if (!existsSync(files.manifestFile)) {
       plain.note(`quorate-check: warning: ${files.name} has no manifest.json, so its counts are not checked.`);
     }
