@@ -37,6 +37,7 @@ import { callTwice, givenAtOnce, internResult, show } from "../values/purity.ts"
 import { choicesOf } from "./choices.ts";
 import { ExpandedState } from "./expanded-state.ts";
 import { modelTasks } from "./fairness.ts";
+import { Guards } from "./guards.ts";
 import { Layout } from "./layout.ts";
 import type { FullState, Model, ModelState, Variables } from "./model.ts";
 import { withUnchanged } from "./unchanged.ts";
@@ -89,6 +90,9 @@ export class ModelSystem implements System {
   readonly #parts: Int32Array;
   /** A bit for each instance that has made any. */
   readonly #enabled: Int32Array;
+  /** By word of these bits: its guards, and the instances that were not evaluated there because of them. */
+  readonly #guards: readonly Guards[];
+  readonly #ruledOut: Int32Array;
 
   /**
    * @param hasher computes the states' fingerprints
@@ -128,6 +132,8 @@ export class ModelSystem implements System {
     );
     this.#parts = new Int32Array(this.#instances.length);
     this.#enabled = new Int32Array(Math.ceil(this.#instances.length / INSTANCES_A_WORD));
+    this.#guards = Array.from(this.#enabled, () => new Guards());
+    this.#ruledOut = new Int32Array(this.#enabled.length);
     const { constraint } = model.options;
     const predicates = predicatesOf(
       model.options,
@@ -196,14 +202,20 @@ export class ModelSystem implements System {
     const reuses = this.#isExpanded;
     this.#isExpanded = false;
     for (let word = 0; word < this.#enabled.length; word++) {
-      const stale = this.#staleIn(word, changed, reuses);
+      const guards = this.#guards[word] as Guards;
+      const ruledOut = guards.ruledOutIn(this.from);
+      const stale = this.#staleIn(word, changed, reuses) | (this.#ruledOut[word] as number);
+      this.#ruledOut[word] = ruledOut;
       let enabled = 0;
-      for (let left = stale | (this.#enabled[word] as number); left !== 0; left &= left - 1) {
+      for (let left = (stale | (this.#enabled[word] as number)) & ~ruledOut; left !== 0; left &= left - 1) {
         const bit = left & -left;
         const index = word * INSTANCES_A_WORD + 31 - Math.clz32(bit);
         if ((stale & bit) !== 0) this.#evaluate(index);
         const found = this.#found[index] as readonly Change[];
-        if (found.length === 0) continue;
+        if (found.length === 0) {
+          guards.note(bit, this.#parts[index] as number, this.from);
+          continue;
+        }
         enabled |= bit;
         const { action } = this.#instances[index] as Instance;
         for (let way = 0; way < found.length; way++) this.#apply(sink, found[way] as Change, action, index);
