@@ -1,7 +1,6 @@
 /** A model in the engine's form. */
 
 import type { Plain } from "@quorate/core";
-import { copyWords } from "../engine/copy-words.ts";
 import { emptyCursor } from "../engine/system.ts";
 import type { Cursor } from "../engine/frontier.ts";
 import { NO_NOTES } from "../engine/notes.ts";
@@ -44,6 +43,7 @@ import { withUnchanged } from "./unchanged.ts";
 import { ascending, Updates } from "./updates.ts";
 import type { Change, PlainUpdate } from "./updates.ts";
 import { givenSlots, modelView } from "./view.ts";
+import { writeChanged } from "./write-changed.ts";
 import { asYielded } from "./yielded.ts";
 
 /** One action with one choice of its parameters. */
@@ -357,35 +357,7 @@ export class ModelSystem implements System {
     // A step that changes nothing breaks no refinement.
     const isTested = this.isSuspect && (lo !== this.from.lo || hi !== this.from.hi);
     if (!isTested && sink.isKnown(lo, hi, action)) return;
-    sink.emit(this.#write(sink, change), lo, hi, NO_NOTES, action, detail);
-  }
-
-  /** Writes the state at `from` with a change, and returns its length. */
-  #write(sink: Sink, { slots, ids, added, removed }: Change): number {
-    const { words, at, length } = this.from;
-    const bagAt = this.layout.slots;
-    sink.reserve(length + added.length);
-    const next = sink.words;
-    const to = sink.at;
-    const keepsBag = added.length === 0 && removed.length === 0;
-    copyWords(words, at, at + (keepsBag ? length : bagAt), next, to);
-    for (let index = 0; index < slots.length; index++) next[to + (slots[index] as number)] = ids[index] as number;
-    if (keepsBag) return length;
-
-    // Keeps the elements in ascending order: the old ones without the removed, merged with the added.
-    let end = to + bagAt;
-    let taken = 0;
-    let dropped = 0;
-    for (let index = at + bagAt; index < at + length; index++) {
-      const element = words[index] as number;
-      for (; taken < added.length && (added[taken] as number) <= element; taken++) {
-        if (added[taken] !== element) next[end++] = added[taken] as number;
-      }
-      while (dropped < removed.length && (removed[dropped] as number) < element) dropped++;
-      if (dropped === removed.length || removed[dropped] !== element) next[end++] = element;
-    }
-    for (; taken < added.length; taken++) next[end++] = added[taken] as number;
-    return end - to;
+    sink.emit(writeChanged(sink, this.from, layout.slots, change), lo, hi, NO_NOTES, action, detail);
   }
 }
 
