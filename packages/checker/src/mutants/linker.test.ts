@@ -1,9 +1,11 @@
 import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { isEqual } from "../index.ts";
 import { compileEdited, compileModules } from "./compile.ts";
+import { isOwnSource } from "./fixed-exports.ts";
 import { Linker, UnknownImport } from "./linker.ts";
 
 const folders: string[] = [];
@@ -22,10 +24,10 @@ class Sources {
     this.#entry = join(this.folder, Object.keys(files)[0] ?? "");
   }
 
-  async linker(): Promise<Linker> {
+  async linker(isOwn?: () => boolean): Promise<Linker> {
     const modules = await compileModules([this.#entry]);
     if (modules === null) throw new Error("These sources can't be compiled.");
-    return new Linker(modules);
+    return new Linker(modules, isOwn);
   }
 
   /** Loads the first module with another source for one of them. */
@@ -117,7 +119,7 @@ test.each([
     "d.js": own,
   });
 
-  expect(await sources.load(await sources.linker(), "d.js", own)).toEqual([2, 2, 2]);
+  expect(await sources.load(await sources.linker(() => true), "d.js", own)).toEqual([2, 2, 2]);
 });
 
 test("exports that can't change are plain fields, which are faster", async () => {
@@ -127,8 +129,30 @@ test("exports that can't change are plain fields, which are faster", async () =>
     "b.ts": `export const b = 1;`,
   });
 
-  const exportsOf = (await sources.load(await sources.linker(), "b.ts", "export const b = 2;")) as () => object;
+  const exportsOf = (await sources.load(
+    await sources.linker(() => true),
+    "b.ts",
+    "export const b = 2;",
+  )) as () => object;
 
   expect(exportsOf()).toMatchObject({ b: 2, same: true, all: { b: 2 } });
   expect(Object.values(Object.getOwnPropertyDescriptors(exportsOf())).filter((field) => "get" in field)).toEqual([]);
+});
+
+test("a user's export can change in ways that its text does not show", async () => {
+  const source = `export function value() { return 1; } export function change() { [value] = [() => 2]; }`;
+  const sources = new Sources({
+    "a.ts": `import { change, value } from "./b.js"; change(); export default value();`,
+    "b.js": source,
+  });
+
+  expect(await sources.load(await sources.linker(), "b.js", source)).toBe(2);
+});
+
+test("only the core and the specs of this clone are its own sources", () => {
+  const files = ["packages/core/src/index.ts", "specs/a/spec.ts", "specs/node_modules/a/a.ts", "specs-2/a.ts", "a.ts"];
+
+  const own = files.filter((file) => isOwnSource(fileURLToPath(new URL(`../../../../${file}`, import.meta.url))));
+
+  expect(own).toEqual(files.slice(0, 2));
 });

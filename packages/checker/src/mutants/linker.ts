@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import * as checker from "../index.ts";
 import { CHECKER } from "./compile.ts";
 import type { CompiledModules } from "./compile.ts";
-import { hasFixedExports, withoutGetters } from "./fixed-exports.ts";
+import { hasFixedExports, isOwnSource, withoutGetters } from "./fixed-exports.ts";
 import { OLDER_PLACE, PLACE, placeOf, withPrefix } from "./place.ts";
 import type { Place } from "./place.ts";
 
@@ -42,8 +42,11 @@ export class Linker {
   #prepared = new Map<string, Prepared>();
   /** The modules without an edit. */
   readonly #shared = new Map<string, Module>([[CHECKER, { exports: { ...checker } }]]);
+  readonly #isOwn: (path: string) => boolean;
 
-  constructor(modules: CompiledModules) {
+  /** @param isOwn tells the modules whose exports may become plain fields, see `isOwnSource` */
+  constructor(modules: CompiledModules, isOwn: (path: string) => boolean = isOwnSource) {
+    this.#isOwn = isOwn;
     this.#modules = modules;
     for (const [path, { imports }] of modules) {
       for (const imported of Object.values(imports)) {
@@ -99,7 +102,7 @@ export class Linker {
 
   /** A linker that shares no evaluated modules with this one. */
   fresh(): Linker {
-    const linker = new Linker(this.#modules);
+    const linker = new Linker(this.#modules, this.#isOwn);
     linker.#prepared = this.#prepared;
     return linker;
   }
@@ -123,7 +126,10 @@ export class Linker {
 
   #prepare(path: string, code: string): Prepared {
     const isStrict = this.#isStrict(path);
-    return { evaluate: functionOf(path, code, isStrict), isFixed: isStrict && hasFixedExports(code) };
+    return {
+      evaluate: functionOf(path, code, isStrict),
+      isFixed: isStrict && this.#isOwn(path) && hasFixedExports(code),
+    };
   }
 
   #isStrict(path: string): boolean {
@@ -137,7 +143,7 @@ function run({ evaluate, isFixed }: Prepared, module: Module, path: string, requ
   const require = (name: string): unknown => {
     const exported = required(name);
     // The module may pass them on as its own.
-    staysSame &&= isBuiltin(name) || name === CHECKER || fixed.has(exported as object);
+    staysSame &&= name === CHECKER || fixed.has(exported as object);
     return exported;
   };
   require.resolve = (name: string): string => createRequire(path).resolve(name);
