@@ -23,7 +23,8 @@ export class ExpandedState {
     // A processor can't predict which words differ, so the loops have no branch for it.
     for (let place = 0; place < own; place++) {
       const word = words[(state + place) | 0] as number;
-      parts |= ((0 - (word ^ (kept[place] as number))) >>> 31) << place;
+      const difference = word ^ (kept[place] as number);
+      parts |= ((difference | (0 - difference)) >>> 31) << place;
       kept[place] = word;
     }
     for (let place = own; place < length; place++) {

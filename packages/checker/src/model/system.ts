@@ -90,9 +90,8 @@ export class ModelSystem implements System {
   readonly #parts: Int32Array;
   /** A bit for each instance that has made any. */
   readonly #enabled: Int32Array;
-  /** By word of these bits: its guards, and the instances that were not evaluated there because of them. */
+  /** By word of these bits: its guards. An instance always reads the same slot first, so it is stale once that no longer rules it out. */
   readonly #guards: readonly Guards[];
-  readonly #ruledOut: Int32Array;
 
   /**
    * @param hasher computes the states' fingerprints
@@ -133,7 +132,6 @@ export class ModelSystem implements System {
     this.#parts = new Int32Array(this.#instances.length);
     this.#enabled = new Int32Array(Math.ceil(this.#instances.length / INSTANCES_A_WORD));
     this.#guards = Array.from(this.#enabled, () => new Guards());
-    this.#ruledOut = new Int32Array(this.#enabled.length);
     const { constraint } = model.options;
     const predicates = predicatesOf(
       model.options,
@@ -204,8 +202,7 @@ export class ModelSystem implements System {
     for (let word = 0; word < this.#enabled.length; word++) {
       const guards = this.#guards[word] as Guards;
       const ruledOut = guards.ruledOutIn(this.from);
-      const stale = this.#staleIn(word, changed, reuses) | (this.#ruledOut[word] as number);
-      this.#ruledOut[word] = ruledOut;
+      const stale = this.#staleIn(word, changed, reuses);
       let enabled = 0;
       for (let left = (stale | (this.#enabled[word] as number)) & ~ruledOut; left !== 0; left &= left - 1) {
         const bit = left & -left;
