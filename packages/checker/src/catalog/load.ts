@@ -10,7 +10,7 @@ import type { Spec } from "../spec.ts";
 import type { SpecFiles } from "./catalog.ts";
 import { duplicateKeysIn } from "./duplicate-keys.ts";
 import { importing } from "./importing.ts";
-import { isShipped } from "./shipped.ts";
+import { isInstalled, isShipped } from "./shipped.ts";
 import { syntaxErrorFrom } from "./syntax-error.ts";
 import { withTsconfig } from "./tsconfig.ts";
 
@@ -20,10 +20,11 @@ export async function loadSpec({ specFile }: SpecFiles): Promise<Spec> {
   return spec;
 }
 
-/** Loads the shipped ones among these specs at the same time, so that none waits for the disk in turn. `loadSpec` reports any fault. */
-export async function loadShipped(specs: readonly SpecFiles[]): Promise<void> {
+/** Loads those specs that a clone has compiled at the same time, so that none waits for the disk in turn. `loadSpec` reports any fault. */
+export async function loadCompiled(specs: readonly SpecFiles[]): Promise<void> {
   const load = async ({ specFile, mutantsFile }: SpecFiles): Promise<void> => {
-    if (await isShipped(specFile)) await Promise.all([specFile, mutantsFile].filter(existsSync).map(importDefault));
+    if (isInstalled(specFile) || !(await isShipped(specFile))) return;
+    await Promise.all([specFile, mutantsFile].filter(existsSync).map(importDefault));
   };
   await Promise.allSettled(specs.map(load));
 }

@@ -6,7 +6,7 @@
 import { existsSync } from "node:fs";
 import { findRoot, listSpecs } from "../catalog/catalog.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
-import { loadShipped, loadSpec } from "../catalog/load.ts";
+import { loadCompiled, loadSpec } from "../catalog/load.ts";
 import type { Setting } from "../catalog/settings.ts";
 import { straySpecs } from "../catalog/stray-specs.ts";
 import { drawingOf } from "../diagram/drawing.ts";
@@ -46,7 +46,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   // One of them must not hide the results of all others.
   const unloadable: { readonly files: SpecFiles; readonly error: UserError }[] = [];
   const specs = listSpecs(folder);
-  await loadShipped(specs);
+  await loadCompiled(specs);
   for (const files of specs) {
     if (!existsSync(files.manifestFile)) {
       plain.note(`quorate-check: warning: ${files.name} has no manifest.json, so its counts are not checked.`);
