@@ -52,7 +52,7 @@ export async function bundleModules(options) {
 
 /**
  * esbuild lets a source's module import each shared file, also those that others import for it. That fixes their order, on which no spec
- * depends, and Node takes a tenth of a second to look all of them up. Spaces take their place, so that sizes and maps stay right.
+ * depends, and Node would have to look up thousands of them. Spaces take their place, so that sizes and maps stay right.
  */
 function dropIndirectImports(file, outputs) {
   const importsOf = (path) =>

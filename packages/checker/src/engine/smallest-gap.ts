@@ -50,8 +50,8 @@ function smallestGapNearby({ tags, lanes, capacity }: FingerprintTables, begin: 
 }
 
 /**
- * The same, but it may miss distances of 2^32 and more. The high halves then differ by one at most. Hardly any slot has such a neighbour, so
- * a processor predicts the only branch, and this is several times as fast.
+ * The same for distances below 2^32, where the high halves differ by one at most. It may miss greater ones. Few fingerprints are that
+ * close to another, so a processor predicts the only branch.
  *
  * @param lastOfKind by the low bits of a high half: no later slot before `begin` has them. It is brought up to date
  */
@@ -62,10 +62,11 @@ function smallestCloseGap(tables: FingerprintTables, begin: number, end: number,
   for (let slot = begin; slot < end; slot++) {
     const hi = lanes[slot * 2 + 1] as number;
     const first = ((hi >>> 0) * scale - 1) | 0;
-    // Each of these is negative if there is no such neighbour, or the slot is empty.
+    // Negative if no slot from `first` on can have a high half that is one less, the same, or one more.
     const below = (lastOfKind[(hi - 1) & (KINDS - 1)] as number) - first;
     const same = (lastOfKind[hi & (KINDS - 1)] as number) - first;
     const above = (lastOfKind[(hi + 1) & (KINDS - 1)] as number) - first;
+    // Negative if this slot is empty.
     const filled = (tags[slot] as number) - 1;
     if (((below & same & above) | filled) >= 0)
       smallest = Math.min(smallest, smallestGapNearby(tables, slot, slot + 1));

@@ -39,7 +39,6 @@ const LOT_BYTES = 2 * 1024 * 1024;
 /** So much may be sent to a leader before it has answered. More would only wait in its memory. */
 const UNANSWERED_BYTES = 4 * LOT_BYTES;
 
-// Long for a reason: it connects the parts named above, and most of its methods only pass a call on to one of them.
 export class ReplicatedStore<S extends Signature> implements Replication {
   readonly ready: Promise<void>;
   readonly #options: Omit<ReplicationOptions<S>, "durable">;
