@@ -2,6 +2,9 @@
 import { closeSync } from "node:fs";
 import { isatty } from "node:tty";
 import { start } from "./start.mjs";
+import { enlargeYoungSpace } from "./young-space.mjs";
+
+enlargeYoungSpace();
 
 /** As in src/exit.ts. */
 const SYSTEM_ERROR = 153;
