@@ -192,14 +192,13 @@ export interface FingerprintTables extends Tables {
 }
 
 function emptyTables(slots: number, isShared: boolean): Tables {
-  if (!isShared) return { tags: new Uint8Array(slots), lanes: new Int32Array(slots * 2) };
   const laneBytes = slots * 2 * Int32Array.BYTES_PER_ELEMENT;
-  return { tags: new Uint8Array(sharedBytes(slots)), lanes: new Int32Array(sharedBytes(laneBytes)) };
+  return { tags: new Uint8Array(zeros(slots, isShared)), lanes: new Int32Array(zeros(laneBytes, isShared)) };
 }
 
 /** Each page is written once. If it were read first, the system would interrupt all other threads at the first write, to replace it. */
-function sharedBytes(length: number): SharedArrayBuffer {
-  const bytes = new Uint8Array(new SharedArrayBuffer(length));
+function zeros(length: number, isShared: boolean): ArrayBufferLike {
+  const bytes = new Uint8Array(isShared ? new SharedArrayBuffer(length) : new ArrayBuffer(length));
   for (let at = 0; at < length; at += PAGE_BYTES) bytes[at] = 0;
   return bytes.buffer;
 }
