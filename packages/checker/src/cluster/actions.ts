@@ -76,6 +76,11 @@ export class ClusterActions {
     return known === ABSENT ? this.#meet(this.#deliveries, "deliver", envelope) : known;
   }
 
+  /** The same if it was needed before, and otherwise ABSENT. */
+  knownDelivery(envelope: number): number {
+    return this.#deliveries.get(envelope);
+  }
+
   /** The action that loses, duplicates or forges a message, by its type. */
   message(fate: Fate, envelope: number): number {
     const known = this.#fates[fate].get(envelope);

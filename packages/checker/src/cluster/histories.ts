@@ -1,6 +1,7 @@
 /** The observers' histories; all histories of a state together have one id. */
 
 import type { Signature } from "@quorate/core";
+import { copyWords } from "../engine/copy-words.ts";
 import { IdMap } from "../engine/id-map.ts";
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
 import { EMPTY_TUPLE, Tuples } from "../engine/tuples.ts";
@@ -96,6 +97,11 @@ export class Histories {
     for (let index = 0; index < this.count; index++) id = this.#tuples.extend(id, words[at + index] as number);
     if (id >= known) this.#keep(id, words, at);
     return id;
+  }
+
+  /** Writes the history of each observer to `words`, from `at` on. */
+  write(histories: number, words: Int32Array, at: number): void {
+    copyWords(this.words, histories * this.count, (histories + 1) * this.count, words, at);
   }
 
   /** The histories after an outcome. */

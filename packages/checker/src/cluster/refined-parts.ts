@@ -69,7 +69,7 @@ export class RefinedParts {
    */
   look(): "settled" | "grown" {
     const { histories } = this.#from.notes;
-    const isRead = this.#determining.get(histories) !== ABSENT;
+    const isRead = this.hasRead(histories);
     for (let index = 0; index < this.refinements.length; index++) {
       const refinement = this.refinements[index] as RefinementPredicate;
       if (!isRead) refinement.look();
@@ -78,6 +78,20 @@ export class RefinedParts {
     if (!isRead && histories !== 0 && (this.#parts & ~this.#historyParts) === 0) this.#determining.set(histories, 1);
     if (this.#first === -1) this.#first = this.#parts;
     return this.#parts === this.#first ? "settled" : "grown";
+  }
+
+  /** Whether refinements read only histories, and those of the first state. `hasToTestHistories` then says all about a transition. */
+  isSettled(): boolean {
+    if (this.#hasPassed) this.keepIfPossible();
+    let parts = this.#parts;
+    for (let index = 0; index < this.refinements.length; index++)
+      parts |= (this.refinements[index] as RefinementPredicate).parts;
+    return parts === this.#first && (parts & ~this.#historyParts) === 0;
+  }
+
+  /** Whether `look` would find nothing new in a state with these histories. */
+  hasRead(histories: number): boolean {
+    return this.#determining.get(histories) !== ABSENT;
   }
 
   /**

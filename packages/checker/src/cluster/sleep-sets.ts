@@ -4,22 +4,19 @@
  */
 
 import { Notes, wake } from "../engine/notes.ts";
-import { ABSENT } from "../engine/pair-map.ts";
 import type { FingerprintedCursor } from "../engine/system.ts";
-import { PLACES_A_WORD } from "./bag.ts";
+import { lowestPlace, withoutPlace, withPlace } from "./bag.ts";
 import type { Histories } from "./histories.ts";
 import type { Links } from "./links.ts";
 import { OPTION_BITS } from "./options.ts";
 import type { NodeOptions, Option } from "./options.ts";
-import { HI, IS_BROKEN, LO, NEXT, NOTHING_HAPPENS, RECORD, SENDS_FROM, SENDS_TO } from "./outcomes.ts";
+import { NEXT, RECORD } from "./outcomes.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { RefinedParts } from "./refined-parts.ts";
+import { DIFFERENT, HEARD, Swaps } from "./swaps.ts";
 
 /** Half of the word has a bit for each sleeping option; the other half marks those that an observer sees. */
 const OPTIONS_MASK = (1 << OPTION_BITS) - 1;
-
-/** A transition that may sleep: the node, the happening, its outcome, and the conditions afterwards. */
-type Transition = { node: number; what: number; outcome: number; conditions: number };
 
 export class SleepSets {
   /** The sleep set of the state at `from`, which grows during expansion, and the notes for the successor being written. */
@@ -31,13 +28,9 @@ export class SleepSets {
   readonly #links: Links | null;
   readonly #outcomes: Outcomes;
   readonly #options: NodeOptions;
-  readonly #histories: Histories;
-  /** The steps that refinements still have to test: these never sleep. */
-  refined: RefinedParts | null = null;
+  readonly #swaps: Swaps;
   /** Whether an observer sees the last transition. */
   #heard = false;
-  /** The transition that leads to the successor. */
-  readonly #by: Transition = { node: 0, what: 0, outcome: 0, conditions: 0 };
 
   constructor(parts: {
     readonly from: FingerprintedCursor;
@@ -52,7 +45,16 @@ export class SleepSets {
     this.#links = parts.links;
     this.#outcomes = parts.outcomes;
     this.#options = parts.options;
-    this.#histories = parts.histories;
+    this.#swaps = new Swaps(parts.outcomes, parts.histories, parts.links !== null);
+  }
+
+  /** See `Swaps.refined`. */
+  get refined(): RefinedParts | null {
+    return this.#swaps.refined;
+  }
+
+  set refined(parts: RefinedParts | null) {
+    this.#swaps.refined = parts;
   }
 
   /** Starts with the next state at `from` and its sleep set. */
@@ -95,30 +97,25 @@ export class SleepSets {
   follow(node: number, what: number, outcome: number, conditions: number): void {
     this.wakeAll();
     if ((this.now.asleep | this.now.asleepOptions) === 0) return;
-    this.#by.node = node;
-    this.#by.what = what;
-    this.#by.outcome = outcome;
-    this.#by.conditions = conditions;
+    this.#swaps.begin(node, what, outcome, this.#from.notes.histories, this.after.histories);
     if (this.now.asleep !== 0) this.#followPlaces();
-    if (this.now.asleepOptions !== 0) this.#followOptions();
+    if (this.now.asleepOptions !== 0) this.#followOptions(conditions);
   }
 
-  /** A message leaves the bag: the sleeping places behind it move up by one. */
+  /** A message leaves the bag. */
   takeOut(place: number): void {
     const { after } = this;
-    if (place >= PLACES_A_WORD || after.asleep === 0) return;
-    const before = (1 << place) - 1;
-    after.asleep = (after.asleep & before) | ((after.asleep >>> 1) & ~before);
-    after.needsComparison = (after.needsComparison & before) | ((after.needsComparison >>> 1) & ~before);
+    if (after.asleep === 0) return;
+    after.asleep = withoutPlace(after.asleep, place);
+    after.needsComparison = withoutPlace(after.needsComparison, place);
   }
 
-  /** A message enters the bag: the sleeping places from there on move back by one. */
+  /** A message enters the bag. */
   putIn(place: number): void {
     const { after } = this;
-    if (place >= PLACES_A_WORD || after.asleep === 0) return;
-    const before = (1 << place) - 1;
-    after.asleep = (after.asleep & before) | ((after.asleep & ~before) << 1);
-    after.needsComparison = (after.needsComparison & before) | ((after.needsComparison & ~before) << 1);
+    if (after.asleep === 0) return;
+    after.asleep = withPlace(after.asleep, place);
+    after.needsComparison = withPlace(after.needsComparison, place);
   }
 
   #followPlaces(): void {
@@ -127,14 +124,14 @@ export class SleepSets {
     const { now, after } = this;
     for (let left = now.asleep; left !== 0; left &= left - 1) {
       const bit = left & -left;
-      const envelope = this.#messageAt(31 - Math.clz32(bit));
+      const envelope = this.#messageAt(lowestPlace(left));
       const receiver = receivers[envelope] as number;
-      if (!this.#heard && receiver !== this.#by.node && (now.needsComparison & bit) === 0) {
+      if (!this.#heard && receiver !== this.#swaps.node && (now.needsComparison & bit) === 0) {
         after.asleep |= bit;
         continue;
       }
       const outcome = this.#outcomes.receive(receiver, words[at + receiver] as number, envelope);
-      const order = this.#order(receiver, envelope, outcome);
+      const order = this.#swaps.order(receiver, envelope, outcome);
       if (order === DIFFERENT) continue;
       after.asleep |= bit;
       if (order === HEARD) after.needsComparison |= bit;
@@ -148,10 +145,11 @@ export class SleepSets {
     return this.#links === null ? word : this.#links.head(place, word);
   }
 
-  #followOptions(): void {
+  /** @param conditions after the transition */
+  #followOptions(conditions: number): void {
     const { words, at } = this.#from;
     const { now, after } = this;
-    const by = this.#by;
+    const by = this.#swaps;
     const options = now.asleepOptions & OPTIONS_MASK;
     // Another node's transition does not affect options that no observer sees. If the budget no longer allows one, its bit is
     // never read.
@@ -163,80 +161,18 @@ export class SleepSets {
       const node = this.#options.nodeOf(bit);
       const local = words[at + node] as number;
       // Only options that the budget still allows after the transition: otherwise the two can't be swapped.
-      const option = this.#options.withBit(bit, node, local, by.conditions);
-      if (option === null || (node === by.node && !this.#hasAfter(bit, option))) continue;
-      const order = this.#order(node, ~option.happening, this.#outcomes.happen(node, local, option.happening));
+      const option = this.#options.withBit(bit, node, local, conditions);
+      if (option === null || (node === by.node && !this.#hasAfter(bit, option, conditions))) continue;
+      const order = this.#swaps.order(node, ~option.happening, this.#outcomes.happen(node, local, option.happening));
       if (order === DIFFERENT) continue;
       after.asleepOptions |= order === HEARD ? bit | (bit << OPTION_BITS) : bit;
     }
   }
 
   /** Whether the same bit stands for the same option after the transition, since its node may then have others. */
-  #hasAfter(bit: number, { happening }: Option): boolean {
-    const { node, outcome, conditions } = this.#by;
+  #hasAfter(bit: number, { happening }: Option, conditions: number): boolean {
+    const { node, outcome } = this.#swaps;
     const local = this.#outcomes.records[outcome * RECORD + NEXT] as number;
     return this.#options.withBit(bit, node, local, conditions)?.happening === happening;
   }
-
-  /**
-   * Whether the transition and a sleeping one lead to the same state in either order, and if so, whether an observer sees the
-   * sleeping one when it comes second.
-   *
-   * @param what the sleeping happening at `node`
-   * @param outcome of the sleeping one if it comes first
-   */
-  #order(node: number, what: number, outcome: number): Order {
-    const by = this.#by;
-    if (node !== by.node) return this.#orderHeard(outcome, outcome, by.outcome);
-    const { records } = this.#outcomes;
-    const second = this.#outcomes.recall(node, records[by.outcome * RECORD + NEXT] as number, what);
-    // A step that breaks a property must be emitted once. It may have been computed while a partition prevented it.
-    if (second <= NOTHING_HAPPENS || records[second * RECORD + IS_BROKEN] === 1) return DIFFERENT;
-    const bySecond = this.#outcomes.recall(node, records[outcome * RECORD + NEXT] as number, by.what);
-    if (bySecond <= NOTHING_HAPPENS) return DIFFERENT;
-    if (this.#links !== null && this.#sendsAny(outcome, second, bySecond)) return DIFFERENT;
-    const isSame = this.#isSameSum(LO, outcome, bySecond, second) && this.#isSameSum(HI, outcome, bySecond, second);
-    return isSame ? this.#orderHeard(outcome, second, bySecond) : DIFFERENT;
-  }
-
-  /** Whether either order sends a message. A link might then carry two messages in different orders. */
-  #sendsAny(outcome: number, second: number, bySecond: number): boolean {
-    return this.#sends(this.#by.outcome) || this.#sends(outcome) || this.#sends(second) || this.#sends(bySecond);
-  }
-
-  #sends(outcome: number): boolean {
-    const { records } = this.#outcomes;
-    return records[outcome * RECORD + SENDS_FROM] !== records[outcome * RECORD + SENDS_TO];
-  }
-
-  /** Whether both orders add the same to one half of the fingerprint. */
-  #isSameSum(lane: number, outcome: number, bySecond: number, second: number): boolean {
-    const { records } = this.#outcomes;
-    const one = (records[this.#by.outcome * RECORD + lane] as number) + (records[second * RECORD + lane] as number);
-    const other = (records[outcome * RECORD + lane] as number) + (records[bySecond * RECORD + lane] as number);
-    return ((one - other) | 0) === 0;
-  }
-
-  /**
-   * Whether all histories are the same in either order.
-   *
-   * @param outcome of the sleeping transition if it comes first, and `second` if it comes second
-   * @param bySecond the outcome of the transition if it comes second
-   */
-  #orderHeard(outcome: number, second: number, bySecond: number): Order {
-    const histories = this.#histories;
-    const { after } = this;
-    const other = histories.recall(this.#from.notes.histories, outcome);
-    if (other === ABSENT) return DIFFERENT;
-    const last = histories.recall(after.histories, second);
-    if (last === ABSENT || last !== histories.recall(other, bySecond)) return DIFFERENT;
-    if (last === after.histories) return UNHEARD;
-    return this.refined?.hasToTestHistories(after.histories, last) === true ? DIFFERENT : HEARD;
-  }
 }
-
-/** The result of comparing both orders: different states, as far as is known, or the same one, without or with an observer. */
-const DIFFERENT = 0;
-const UNHEARD = 1;
-const HEARD = 2;
-type Order = typeof DIFFERENT | typeof UNHEARD | typeof HEARD;

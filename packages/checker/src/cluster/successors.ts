@@ -6,7 +6,7 @@
 import { copyWords } from "../engine/copy-words.ts";
 import type { FingerprintedCursor, Sink } from "../engine/system.ts";
 import type { Table } from "../engine/table.ts";
-import { NO_ENVELOPE } from "./bag.ts";
+import { NO_ENVELOPE, putInOrder } from "./bag.ts";
 import type { Histories } from "./histories.ts";
 import type { Links } from "./links.ts";
 import type { NodeOptions } from "./options.ts";
@@ -205,9 +205,7 @@ export class SuccessorWriter {
     if (outcome <= NOTHING_HAPPENS) return;
     next[to + node] = records[record + NEXT] as number;
     const after = this.sleepers.after.histories;
-    if (after === this.#from.notes.histories) return;
-    const { count: observers, words: histories } = this.#histories;
-    copyWords(histories, after * observers, (after + 1) * observers, next, to + layout.historyAt);
+    if (after !== this.#from.notes.histories) this.#histories.write(after, next, to + layout.historyAt);
   }
 
   /**
@@ -230,12 +228,7 @@ export class SuccessorWriter {
     }
     const sendsEnd = records[record + SENDS_TO] as number;
     for (let sent = records[record + SENDS_FROM] as number; sent < sendsEnd; sent++) {
-      const envelope = sends[sent] as number;
-      // Later messages mostly have greater ids, so few have to move.
-      let free = end++;
-      for (; free > bagAt && (next[free - 1] as number) > envelope; free--) next[free] = next[free - 1] as number;
-      next[free] = envelope;
-      this.sleepers.putIn(free - bagAt);
+      this.sleepers.putIn(putInOrder(next, bagAt, end++, sends[sent] as number));
     }
     return end - to;
   }

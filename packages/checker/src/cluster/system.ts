@@ -25,18 +25,20 @@ import type {
   Tasks,
   TimerUse,
 } from "../engine/system.ts";
+import type { FlatLoop } from "../engine/stretch.ts";
 import type { Table } from "../engine/table.ts";
 import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { FieldOrders } from "../values/field-orders.ts";
 import type { Hasher } from "../values/hash.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { ClusterActions } from "./actions.ts";
-import { duePlaces, PLACES_A_WORD } from "./bag.ts";
+import { duePlaces, lowestPlace, PLACES_A_WORD } from "./bag.ts";
 import { ConditionsTable } from "./budgets.ts";
 import type { BudgetLine } from "./budgets.ts";
 import { Clients } from "./clients.ts";
 import { networkOf } from "./cluster.ts";
 import type { Cluster, Envelope } from "./cluster.ts";
+import { DeliveryLoop } from "./delivery-loop.ts";
 import { describeCluster, partsOf } from "./describe.ts";
 import { clusterTasks } from "./fairness.ts";
 import { Forgeries } from "./forgeries.ts";
@@ -50,6 +52,7 @@ import { NodeSteps } from "./node-steps.ts";
 import { NodeViews } from "./node-views.ts";
 import { NodeOptions } from "./options.ts";
 import type { Option } from "./options.ts";
+import { OtherSteps } from "./other-steps.ts";
 import { IMPOSSIBLE, IS_IDLE, NOTHING_HAPPENS, Outcomes, RECORD } from "./outcomes.ts";
 import { clusterPredicates } from "./predicates.ts";
 import type { StepJudge } from "./outcomes.ts";
@@ -289,6 +292,13 @@ export class ClusterSystem implements System, ClusterLayout {
     this.#synchronous?.begin(sink, conditions);
   }
 
+  flatLoop(): FlatLoop | null {
+    // Links that keep the order consume their messages too.
+    if (!this.#sleeps || this.#consumes || this.#cuts) return null;
+    const otherSteps = new OtherSteps(this, this.conditions, this.#options, this.#clients);
+    return new DeliveryLoop(this, this.#actions, otherSteps, this.#writer.refined);
+  }
+
   isBudgeted(action: number): boolean {
     return this.#actions.isBudgeted(action);
   }
@@ -351,7 +361,7 @@ export class ClusterSystem implements System, ClusterLayout {
       const asleep = maySleep ? this.from.notes.asleep : 0;
       for (let due = duePlaces(this.from, first, this.outcomes, passesIgnored); due !== 0; due &= due - 1) {
         const bit = due & -due;
-        const place = first + 31 - Math.clz32(bit);
+        const place = first + lowestPlace(due);
         const envelope = words[at + place] as number;
         // Equal messages have the same fates.
         if (place > this.slots && envelope === words[at + place - 1]) continue;

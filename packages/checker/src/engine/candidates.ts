@@ -4,6 +4,8 @@ import type { Frontier } from "./frontier.ts";
 import type { FingerprintTables, VisitedSet } from "./visited-set.ts";
 
 const COUNT = 64;
+/** A flat loop adds all successors of a state, at most 32, before it looks whether there are enough. */
+export const CANDIDATES_MAX: number = COUNT + 32;
 /** Of each: the halves of its fingerprint, its place in the frontier, its parent, its number among the parent's successors, its action. */
 const WORDS = 6;
 
@@ -25,13 +27,13 @@ type Keep = (parent: number, ordinal: number, action: number) => void;
  * many wait hardly longer than one.
  */
 export class Candidates {
-  readonly #words = new Int32Array(COUNT * WORDS);
+  readonly #words = new Int32Array(CANDIDATES_MAX * WORDS);
   size = 0;
   /** Means nothing, but is there: otherwise V8 would leave out the reads that lead to it. */
   read = 0;
 
   get isFull(): boolean {
-    return this.size === COUNT;
+    return this.size >= COUNT;
   }
 
   add(lo: number, hi: number, at: number, parent: number, ordinal: number, action: number): void {

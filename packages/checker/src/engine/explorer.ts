@@ -6,7 +6,7 @@
 import { lastCall, SpecError } from "../values/purity.ts";
 import type { ChunkFiles } from "../disk/chunk-files.ts";
 import { KnownStates } from "../disk/known-states.ts";
-import { Candidates, isWorthCollecting } from "./candidates.ts";
+import { Candidates, CANDIDATES_MAX, isWorthCollecting } from "./candidates.ts";
 import { DividedSet } from "./divided-set.ts";
 import type { Offer } from "./divided-set.ts";
 import { FaultError, tooMany } from "./fault.ts";
@@ -20,6 +20,8 @@ import type { Notes } from "./notes.ts";
 import { emptyCursor } from "./system.ts";
 import { Quiescence } from "./quiescence.ts";
 import type { Sink, StateDescription, System } from "./system.ts";
+import { Stretch } from "./stretch.ts";
+import type { FlatLoop } from "./stretch.ts";
 import { SUCCESSORS_MAX, TraceLog } from "./trace-log.ts";
 import { VisitedSet } from "./visited-set.ts";
 
@@ -66,6 +68,8 @@ export class Explorer implements Sink {
   isAtLevelEnd = false;
   /** Whether it can be saved. A limit of states, or of time for a call, may end it in the middle of a state. */
   isBetweenStates = false;
+  /** From so many states on it uses a flat loop. In a smaller search, compiling that takes longer than it saves. */
+  flatFrom = 30_000;
 
   readonly #system: System;
   /** Parts of the system. Systems are of many classes, so V8 reads their fields slowly. */
@@ -98,6 +102,9 @@ export class Explorer implements Sink {
   /** Whether successors are looked up together. Known ones are then written and judged too, so it only pays if there are few. */
   #collects = false;
   readonly #candidates = new Candidates();
+  /** Null until the search is large enough, and if the system has none. */
+  #flatLoop: FlatLoop | null = null;
+  readonly #stretch: Stretch;
   #taken = new Float64Array(64);
   #found = new Float64Array(64);
   /** Whether known states can be skipped. With `step` properties they can't: those check every transition. */
@@ -143,6 +150,13 @@ export class Explorer implements Sink {
     this.#quiescence = new Quiescence(system);
     // If a spec describes how its runs end, a state without successors is either a proper end or breaks that property.
     this.#forbidsDeadlock = system.deadlock === "forbidden" && system.quiescent.length === 0;
+    this.#stretch = new Stretch({
+      frontier: this.#frontier,
+      candidates: this.#candidates,
+      judge: this.#judge,
+      log: this.#log,
+      forbidsDeadlock: this.#forbidsDeadlock,
+    });
   }
 
   /** The states that this search was the first to find. */
@@ -206,6 +220,7 @@ export class Explorer implements Sink {
     try {
       if (this.depth === 0) this.#start();
       for (let left = states; left > 0 && !this.done && !this.isPaused; left--) {
+        if (this.#flatLoop !== null) left -= this.#expandFlat(this.#flatLoop, left);
         this.#expand();
         if (lastCall.at >= until) break;
       }
@@ -617,6 +632,8 @@ export class Explorer implements Sink {
       this.#mustWake = false;
       const isTested = !this.#judgesByFingerprint || this.#constraint !== null;
       this.#collects = !isTested && isWorthCollecting(this.#visited.size, this.generated - this.passedOver);
+      if (this.#collects && !this.#judgesQuiescent && this.#visited.size >= this.flatFrom)
+        this.#flatLoop ??= this.#system.flatLoop?.() ?? null;
     }
     this.#parent = index;
     this.#ordinal = 0;
@@ -638,6 +655,35 @@ export class Explorer implements Sink {
     if (index + 1 === this.#levelEnd) this.#settle();
     if (this.#frontier.size === 0) this.done = true;
     if (this.#visited.size + this.#candidates.size >= this.#room) this.isPaused = true;
+  }
+
+  /** Lets the flat loop expand fewer than `left` states, and returns how many. The last one of a level is left to `#expand`. */
+  #expandFlat(loop: FlatLoop, left: number): number {
+    const stretch = this.#stretch;
+    const first = this.#parent + 1;
+    if (!stretch.isWorthOffering(first) || !this.#collects || !this.passesOver || this.#judge.testsAll) return 0;
+    const end = Math.min(first + left, this.#levelEnd) - 1;
+    stretch.taken = this.#taken;
+    stretch.hasTakenBack = this.#takenBack > 0;
+    // The loop must not reach a limit, which only `#expand` would notice.
+    while (this.#visited.size + CANDIDATES_MAX < Math.min(this.#room, this.#statesMax)) {
+      stretch.offer(loop, this.#parent + 1, end);
+      this.#countStretch(stretch);
+      if (!this.#candidates.isFull) break;
+      this.#settle();
+    }
+    return this.#parent + 1 - first;
+  }
+
+  #countStretch({ next, expanded, generated, written }: Stretch): void {
+    this.#takenBack -= next - (this.#parent + 1) - expanded;
+    this.#parent = next - 1;
+    this.at = this.#frontier.at;
+    this.outdegrees[0] = (this.outdegrees[0] ?? 0) + expanded;
+    this.generated += generated;
+    this.passedOver += generated - written;
+    this.full.distinct += expanded;
+    this.full.generated += generated;
   }
 
   #judgeQuiescent(index: number, size: number): void {

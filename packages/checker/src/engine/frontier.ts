@@ -1,5 +1,7 @@
 import type { ChunkFiles } from "../disk/chunk-files.ts";
 import { scrambled } from "../values/hash.ts";
+import { ASLEEP_WORD, COMPARISON_WORD, END_OF_CHUNK, HEADER_WORDS, HI_WORD, HISTORIES_WORD } from "./header.ts";
+import { lengthOf, LO_WORD, OPTIONS_WORD, TAKEN_OUT } from "./header.ts";
 import type { Notes } from "./notes.ts";
 import type { FingerprintedCursor } from "./system.ts";
 
@@ -15,14 +17,6 @@ export interface Cursor {
 /** 1 MiB a chunk. The first ones are smaller; each is twice as long as the one before. */
 const CHUNK_WORDS = 1 << 18;
 const FIRST_CHUNK_WORDS = 1 << 8;
-/** The header of each state: its number of words, fingerprint and notes. */
-const HEADER_WORDS = 7;
-/** The header's word for `Notes.histories`. */
-const HISTORIES_WORD = 6;
-/** In place of a length: the rest of the chunk is unused. */
-const END_OF_CHUNK = -1;
-/** In place of its length, a state that was taken out has this minus its length, so that the next one can be found. */
-const TAKEN_OUT = -2;
 
 /** The states found but not expanded yet, first in, first out, in chunks that are reused after they were read. */
 export class Frontier {
@@ -63,14 +57,30 @@ export class Frontier {
     const { words } = this;
     const at = this.at - HEADER_WORDS;
     words[at] = length;
-    words[at + 1] = lo;
-    words[at + 2] = hi;
-    words[at + 3] = notes.asleep;
-    words[at + 4] = notes.needsComparison;
-    words[at + 5] = notes.asleepOptions;
+    words[at + LO_WORD] = lo;
+    words[at + HI_WORD] = hi;
+    words[at + ASLEEP_WORD] = notes.asleep;
+    words[at + COMPARISON_WORD] = notes.needsComparison;
+    words[at + OPTIONS_WORD] = notes.asleepOptions;
     words[at + HISTORIES_WORD] = notes.histories;
     this.at += length + HEADER_WORDS;
     this.#size++;
+  }
+
+  /** For a flat loop, which reads and writes states itself: the chunk with the first state, and the place of the next header in it. */
+  get reading(): Int32Array {
+    return this.#chunks[0] as Int32Array;
+  }
+
+  get readAt(): number {
+    return this.#readAt;
+  }
+
+  /** Goes on after a flat loop has read and written so many states, within the same two chunks. */
+  moveOn(readAt: number, read: number, at: number, written: number): void {
+    this.#readAt = readAt;
+    this.at = at;
+    this.#size += written - read;
   }
 
   /** Takes out a state by its place, in the chunk that is being written. */
@@ -91,16 +101,16 @@ export class Frontier {
         this.#chunks.shift();
         chunk = this.#inMemory(0);
         this.#readAt = 0;
-      } else this.#readAt += HEADER_WORDS + TAKEN_OUT - length;
+      } else this.#readAt += HEADER_WORDS + lengthOf(length);
       length = this.#readAt < chunk.length ? (chunk[this.#readAt] as number) : END_OF_CHUNK;
     }
     into.words = chunk;
     into.length = length;
-    into.lo = chunk[this.#readAt + 1] as number;
-    into.hi = chunk[this.#readAt + 2] as number;
-    into.notes.asleep = chunk[this.#readAt + 3] as number;
-    into.notes.needsComparison = chunk[this.#readAt + 4] as number;
-    into.notes.asleepOptions = chunk[this.#readAt + 5] as number;
+    into.lo = chunk[this.#readAt + LO_WORD] as number;
+    into.hi = chunk[this.#readAt + HI_WORD] as number;
+    into.notes.asleep = chunk[this.#readAt + ASLEEP_WORD] as number;
+    into.notes.needsComparison = chunk[this.#readAt + COMPARISON_WORD] as number;
+    into.notes.asleepOptions = chunk[this.#readAt + OPTIONS_WORD] as number;
     into.notes.histories = chunk[this.#readAt + HISTORIES_WORD] as number;
     into.at = this.#readAt + HEADER_WORDS;
     this.#readAt = into.at + length;
@@ -146,7 +156,7 @@ export class Frontier {
     let hash = 0;
     for (const chunk of this.save()) {
       eachHeader(chunk, (at) => {
-        if ((chunk[at] as number) >= 0) hash = scrambled(hash + (chunk[at + 1] as number));
+        if ((chunk[at] as number) >= 0) hash = scrambled(hash + (chunk[at + LO_WORD] as number));
       });
     }
     return hash;
@@ -184,6 +194,6 @@ function eachHeader(chunk: Int32Array, visit: (at: number) => void): void {
   for (let at = 0; at < chunk.length && chunk[at] !== END_OF_CHUNK;) {
     const length = chunk[at] as number;
     visit(at);
-    at += HEADER_WORDS + (length < 0 ? TAKEN_OUT - length : length);
+    at += HEADER_WORDS + lengthOf(length);
   }
 }

@@ -1,7 +1,7 @@
 /** Tests the predicates over single states. Skips those whose result is already known. */
 
 import type { Cursor } from "./frontier.ts";
-import { changedSlots, REMAINDER, slotsOf } from "./reads.ts";
+import { ALL_PARTS, changedSlots, REMAINDER, slotsOf } from "./reads.ts";
 import { firstFalse } from "./system.ts";
 import type { StatePredicate, System } from "./system.ts";
 import { WordsCache } from "./words-cache.ts";
@@ -84,6 +84,20 @@ export class PropertyEvaluator {
     return this.#test(changedSlots(this.#from, this.#to, this.#slots) | remainder);
   }
 
+  /** Whether `judge` has to test each state, since predicates have read more than slots. */
+  get testsAll(): boolean {
+    return (this.#parts & REMAINDER) !== 0;
+  }
+
+  /**
+   * Whether a successor of the state in `before` is known to be unremarkable, unless `testsAll`. Only its slots have to be written.
+   *
+   * @param changed the parts in which the two may differ
+   */
+  hasCleared(changed: number, words: Int32Array, at: number, before: Int32Array, atBefore: number): boolean {
+    return (this.#parts & changed) === 0 || this.#judged.hasAt(words, at, before, atBefore);
+  }
+
   /** Tests the predicates that have read any of these parts. */
   #test(parts: number): Judgement {
     let reached: Watched[] | null = null;
@@ -126,9 +140,6 @@ export class PropertyEvaluator {
     this.#judged = new WordsCache(this.#slots);
   }
 }
-
-/** In place of a set of parts: all of them. */
-const ALL_PARTS = -1;
 
 /** A property of transitions that does not hold. */
 export interface BrokenStep {

@@ -21,6 +21,8 @@ export interface SlotAt {
 /** The parts of a state, as bits: one for each of the first slots, and this one for all other slots and the bag. */
 export const REMAINDER: number = 1 << 31;
 export const SLOT_BITS = 31;
+/** In place of a set of parts: all of them. */
+export const ALL_PARTS = -1;
 
 /** The part that has a slot. */
 export function partOf(slot: number): number {

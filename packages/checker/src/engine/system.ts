@@ -12,6 +12,7 @@ import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { Cursor } from "./frontier.ts";
 import { Notes } from "./notes.ts";
 import type { Part } from "./parts.ts";
+import type { FlatLoop } from "./stretch.ts";
 
 /** The timers that a spec names, and those that nodes have set so far. */
 export interface TimerUse {
@@ -172,6 +173,8 @@ export interface System {
   initial(sink: Sink): void;
   /** Emits the successors of the state at `from`, always in the same order. */
   successors(sink: Sink): void;
+  /** Makes a flat loop for one search. Null or absent if the system has none. */
+  flatLoop?(): FlatLoop | null;
   /** Whether an action uses up a budget: a fault, which need not happen, or a timeout, which `timeouts` emits as well. */
   isBudgeted(action: number): boolean;
   /** Budgets of timers, and the timers that were set: only all states together show that one is misspelt. */

@@ -29,14 +29,17 @@ export class WordsCache {
    * Whether the state at `cursor` is in the cache, or equals the one at `before` in these slots, which was. Always false
    * without slots.
    */
-  has(cursor: Cursor, before: Cursor): boolean {
+  has({ words, at }: Cursor, before: Cursor): boolean {
+    return this.hasAt(words, at, before.words, before.at);
+  }
+
+  /** The same without cursors. */
+  hasAt(words: Int32Array, at: number, wordsBefore: Int32Array, atBefore: number): boolean {
     const slots = this.#slots;
-    const { words, at } = cursor;
-    const { words: wordsBefore, at: atBefore } = before;
     for (let index = 0; index < slots.length; index++) {
       const slot = slots[index] as number;
       if (words[at + slot] === wordsBefore[atBefore + slot]) continue;
-      const place = this.#placeOf(cursor);
+      const place = this.#placeOf(words, at);
       return this.#isAt(place) || this.#isAt(place + WORDS);
     }
     return slots.length > 0;
@@ -45,7 +48,7 @@ export class WordsCache {
   add(cursor: Cursor): void {
     if (this.#slots.length === 0) return;
     if (this.#added++ > this.#capacity && this.#capacity < CAPACITY_MAX) this.#grow();
-    this.#remember(this.#placeOf(cursor), this.#lo, this.#hi);
+    this.#remember(this.#placeOf(cursor.words, cursor.at), this.#lo, this.#hi);
   }
 
   /** Puts a state at its first place, and moves that place's previous content to the second. */
@@ -62,7 +65,7 @@ export class WordsCache {
   }
 
   /** Computes a state's hash, and the first of its two places. */
-  #placeOf({ words, at }: Cursor): number {
+  #placeOf(words: Int32Array, at: number): number {
     const slots = this.#slots;
     let lo = 0;
     let hi = 0;

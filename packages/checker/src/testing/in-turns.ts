@@ -14,16 +14,21 @@ export interface Schedule {
   readonly parts: number;
   readonly levelsAlone: number;
   readonly next: readonly number[];
+  /** By default one. */
+  readonly statesATurn?: number;
+  /** See `Explorer.flatFrom`. */
+  readonly flatFrom?: number;
 }
 
-/** Expands one state in each turn, until all are done or past the run of a finding. */
+/** Expands some states in each turn, until all are done or past the run of a finding. */
 export function exploreInTurns(
   subject: Cluster | Model,
-  { parts, levelsAlone, next }: Schedule,
+  { parts, levelsAlone, next, statesATurn = 1, flatFrom }: Schedule,
   limits: Limits = {},
 ): Explorer[] {
   const searches = Array.from({ length: parts }, () => new Explorer(systemOf(subject), limits, true));
   for (const search of searches) {
+    search.flatFrom = flatFrom ?? search.flatFrom;
     for (let level = 0; level < levelsAlone && !search.done; level++) {
       search.resume(Number.POSITIVE_INFINITY);
       while (!search.done && !search.isPaused) search.advance(10);
@@ -50,7 +55,7 @@ export function exploreInTurns(
     const able = open.filter(({ isPaused, run }) => !isPaused && (finder === undefined || run <= finder.run));
     const choice = next[turn % next.length] as number;
     if (able.length > 0 && (finder !== undefined || choice % CUT !== 0)) {
-      able[choice % able.length]?.advance(1);
+      able[choice % able.length]?.advance(statesATurn);
       continue;
     }
     exchange();
