@@ -679,7 +679,7 @@ export class Explorer implements Sink {
     this.#takenBack -= next - (this.#parent + 1) - expanded;
     this.#parent = next - 1;
     this.at = this.#frontier.at;
-    this.outdegrees[0] = (this.outdegrees[0] ?? 0) + expanded;
+    if (expanded > 0) this.outdegrees[0] = (this.outdegrees[0] ?? 0) + expanded;
     this.generated += generated;
     this.passedOver += generated - written;
     this.full.distinct += expanded;
