@@ -35,11 +35,15 @@ export class Check {
   #seconds = 0;
   #since: number | null = performance.now();
 
-  /** @param root of a clone */
-  constructor(words: readonly string[], root: string = ROOT) {
+  /**
+   * @param root of a clone
+   * @param variables of the environment, beside those of this process
+   */
+  constructor(words: readonly string[], root: string = ROOT, variables: NodeJS.ProcessEnv = {}) {
     const command = ["-c", TIMED, "sh", execPath, "packages/checker/bin/check.mjs", ...words];
+    const environment = { ...env, ...variables, NO_COLOR: "1", LC_ALL: "C" };
     // In a process group of its own, so that a signal reaches all its processes.
-    const child = spawn("sh", command, { cwd: root, detached: true, env: { ...env, NO_COLOR: "1", LC_ALL: "C" } });
+    const child = spawn("sh", command, { cwd: root, detached: true, env: environment });
     this.#pid = child.pid;
     // Before slower listeners: a paused command that outlives this process would stay for ever.
     process.prependOnceListener("exit", this.kill);

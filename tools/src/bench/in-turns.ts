@@ -13,14 +13,16 @@ export interface Entrant {
   readonly root: string;
   /** About how long it takes. A longer command gets more turns, so that all end at about the same time. */
   readonly seconds: number;
+  /** Further variables of its environment. */
+  readonly variables?: NodeJS.ProcessEnv;
 }
 
 const TURN_MS = 150;
 
 /** @throws CommandError if one fails. The others are ended then */
 export async function timeInTurns(entrants: readonly Entrant[]): Promise<readonly Timed[]> {
-  const runs = entrants.map(({ words, root, seconds }) => {
-    const check = new Check(words, root);
+  const runs = entrants.map(({ words, root, seconds, variables }) => {
+    const check = new Check(words, root, variables);
     check.pause();
     return { check, progress: () => check.seconds / seconds };
   });

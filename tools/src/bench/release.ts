@@ -9,7 +9,7 @@ import { timeInTurns } from "./in-turns.ts";
 import type { Entrant } from "./in-turns.ts";
 import { installRelease, RELEASE } from "./install-release.ts";
 import { count, print, row } from "./print.ts";
-import { MODELS } from "./search.ts";
+import { LARGE_PAGES, MODELS } from "./search.ts";
 
 /** The number is odd, so that one round is the median. */
 const ROUNDS = 3;
@@ -61,6 +61,8 @@ async function compareRuns(folder: string, model: string): Promise<void> {
   const runs = await compare({ ...run, root: folder }, { ...run, root: ROOT });
   const [then, now] = runs.map(({ output }) => count((JSON.parse(output) as { generated: number }).generated));
   print(`${then} transitions then, ${now} now`);
+  print(`\nThe same, and now with large pages`);
+  await compare({ ...run, root: folder }, { ...run, root: ROOT, variables: LARGE_PAGES });
 }
 
 type Round = readonly [then: Timed, now: Timed];

@@ -6,7 +6,7 @@ import { print, row } from "./print.ts";
 /** A model with many messages and a simple property, and one with all properties of Raft. */
 export const MODELS: readonly string[] = ["reference/paxos-register:4-clients", "raft/replication:two-terms-announced"];
 /** Linux and glibc then use large pages for large tables, if the system gives them on request. */
-const LARGE_PAGES = { GLIBC_TUNABLES: "glibc.malloc.hugetlb=1" };
+export const LARGE_PAGES: { readonly [variable: string]: string } = { GLIBC_TUNABLES: "glibc.malloc.hugetlb=1" };
 /** All figures of a model take turns, and the fastest run counts. */
 const ROUNDS = 3;
 
