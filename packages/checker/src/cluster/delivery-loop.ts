@@ -57,7 +57,8 @@ export class DeliveryLoop implements FlatLoop {
   // In one piece, so that all it needs is in local variables. As several methods, it makes whole runs 4 to 7% slower.
   expand(stretch: Stretch): void {
     const refined = this.#refined;
-    if (refined?.isSettled() === false) return;
+    refined?.catchUp();
+    if (!this.#otherSteps.areKnown || refined?.readsOnlyHistories === false) return;
     const cluster = this.#cluster;
     const swaps = this.#swaps;
     const moves = this.#moves.words;
@@ -94,7 +95,7 @@ export class DeliveryLoop implements FlatLoop {
       let ordinal = 0;
       const toBefore = to;
       const collectedBefore = candidates.size;
-      // A `break` leaves some places due, and so refuses the state.
+      // If this loop ends while places are still due, the state is refused.
       for (; due !== 0; due &= due - 1) {
         const place = lowestPlace(due);
         const bit = 1 << place;

@@ -11,7 +11,7 @@ export const AFTER = 5;
 /** Its whole change of the fingerprint. */
 export const CHANGE_LO = 6;
 export const CHANGE_HI = 7;
-/** The first and last position of its messages in `Outcomes.ascendingSends`. */
+/** Where its messages begin and end in `Outcomes.ascendingSends`. */
 export const SENT_FROM = 8;
 export const SENT_TO = 9;
 export const WORDS = 10;

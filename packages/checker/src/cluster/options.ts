@@ -96,6 +96,11 @@ export class NodeOptions {
     this.#width = Math.floor(OPTION_BITS / this.#nodes.length);
   }
 
+  /** Whether `active` has seen all local states. It adds the actions of new ones. */
+  get hasSeenAll(): boolean {
+    return this.#outcomes.events.length === this.#seen;
+  }
+
   /** The nodes that may have options in the local states seen so far; all others have none. */
   get active(): readonly number[] {
     const { locals, events } = this.#outcomes;

@@ -21,6 +21,11 @@ export class OtherSteps {
     this.#faults = [conditions.line("loss"), conditions.line("duplication")].filter(({ budget }) => budget !== 0);
   }
 
+  /** Whether it may be asked now. Otherwise it would add actions before the general code does, and so change their order in reports. */
+  get areKnown(): boolean {
+    return this.#options.hasSeenAll;
+  }
+
   /** False if no state has any, with the local states that are known so far. */
   get mayExist(): boolean {
     return this.#faults.length > 0 || this.#options.active.length > 0 || this.#clients.counts.length > 0;

@@ -34,7 +34,7 @@ export const LOCAL_LO = 3;
 export const LOCAL_HI = 4;
 /** 1 for a delivery that changes nothing and has no effect. */
 export const IS_IDLE = 5;
-/** The first and last position of its messages in `sends`. */
+/** Where its messages begin and end in `sends`. */
 export const SENDS_FROM = 6;
 export const SENDS_TO = 7;
 /** 1 if it breaks a property of node steps. */

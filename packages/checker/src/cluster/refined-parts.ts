@@ -80,9 +80,13 @@ export class RefinedParts {
     return this.#parts === this.#first ? "settled" : "grown";
   }
 
-  /** Whether refinements read only histories, and those of the first state. `hasToTestHistories` then says all about a transition. */
-  isSettled(): boolean {
+  /** Notes the last transition if it was found possible. The writer does not always call `keepIfPossible`. */
+  catchUp(): void {
     if (this.#hasPassed) this.keepIfPossible();
+  }
+
+  /** Whether refinements have read only histories, and no others than in the first state. `hasToTestHistories` then decides alone. */
+  get readsOnlyHistories(): boolean {
     let parts = this.#parts;
     for (let index = 0; index < this.refinements.length; index++)
       parts |= (this.refinements[index] as RefinementPredicate).parts;
@@ -102,8 +106,7 @@ export class RefinedParts {
    */
   hasToTest(node: number, outcome: number, before: number, after: number, conditions: number): boolean {
     const parts = this.#parts;
-    // The writer does not always call `keepIfPossible`, so the previous transition is noted here.
-    if (this.#hasPassed) this.keepIfPossible();
+    this.catchUp();
     this.#before = ABSENT;
     if ((parts & this.#messages) !== 0) return true;
     const { words, at } = this.#from;

@@ -293,7 +293,7 @@ export class ClusterSystem implements System, ClusterLayout {
   }
 
   flatLoop(): FlatLoop | null {
-    // Links that keep the order consume their messages too.
+    // The loop needs a bag. That excludes links, which always consume their messages, and so synchrony as well.
     if (!this.#sleeps || this.#consumes || this.#cuts) return null;
     const otherSteps = new OtherSteps(this, this.conditions, this.#options, this.#clients);
     return new DeliveryLoop(this, this.#actions, otherSteps, this.#writer.refined);

@@ -661,13 +661,13 @@ export class Explorer implements Sink {
   #expandFlat(loop: FlatLoop, left: number): number {
     const stretch = this.#stretch;
     const first = this.#parent + 1;
-    if (!stretch.isWorthOffering(first) || !this.#collects || !this.passesOver || this.#judge.testsAll) return 0;
+    if (!stretch.isWorthTrying(first) || !this.#collects || !this.passesOver || this.#judge.testsAll) return 0;
     const end = Math.min(first + left, this.#levelEnd) - 1;
     stretch.taken = this.#taken;
     stretch.hasTakenBack = this.#takenBack > 0;
     // The loop must not reach a limit, which only `#expand` would notice.
     while (this.#visited.size + CANDIDATES_MAX < Math.min(this.#room, this.#statesMax)) {
-      stretch.offer(loop, this.#parent + 1, end);
+      stretch.tryWith(loop, this.#parent + 1, end);
       this.#countStretch(stretch);
       if (!this.#candidates.isFull) break;
       this.#settle();

@@ -11,8 +11,8 @@ export interface FlatLoop {
   expand(stretch: Stretch): void;
 }
 
-/** The most states that are not offered to a loop that keeps refusing them. */
-const REST_MAX = 64;
+/** A loop that keeps refusing states is tried again after at most so many. */
+const PAUSE_MAX = 64;
 
 /** Waiting states, one after the other, and the parts of the search that their expansion needs. */
 export class Stretch {
@@ -33,9 +33,9 @@ export class Stretch {
   readonly log: TraceLog;
   /** Whether the loop has to refuse a state without successors. */
   readonly forbidsDeadlock: boolean;
-  /** The number of stretches in a row that were refused, and the number of the state that is offered next. */
+  /** The number of stretches in a row that were refused, and the number of the state at which the loop is tried again. */
   #refused = 0;
-  #restEnd = 0;
+  #pauseEnd = 0;
 
   constructor(search: Pick<Stretch, "frontier" | "candidates" | "judge" | "log" | "forbidsDeadlock">) {
     this.frontier = search.frontier;
@@ -45,13 +45,13 @@ export class Stretch {
     this.forbidsDeadlock = search.forbidsDeadlock;
   }
 
-  /** Whether to offer the states from this one on. Each offer takes time, and in some models the loop refuses nearly all. */
-  isWorthOffering(first: number): boolean {
-    return first >= this.#restEnd;
+  /** Whether to try the loop from this state on. Each try takes time, and in some models the loop refuses nearly all. */
+  isWorthTrying(first: number): boolean {
+    return first >= this.#pauseEnd;
   }
 
   /** Lets the loop expand as many states as it can, from `first` to before `end`. */
-  offer(loop: FlatLoop, first: number, end: number): void {
+  tryWith(loop: FlatLoop, first: number, end: number): void {
     this.next = first;
     this.end = end;
     this.expanded = 0;
@@ -59,6 +59,6 @@ export class Stretch {
     this.written = 0;
     loop.expand(this);
     this.#refused = this.next > first ? 0 : this.#refused + 1;
-    this.#restEnd = first + Math.min(this.#refused, REST_MAX);
+    this.#pauseEnd = first + Math.min(this.#refused, PAUSE_MAX);
   }
 }

@@ -90,3 +90,10 @@ test("takes 10 to 16 bytes a state once it is large", () => {
   }
   expect(set.size).toBe(60_000);
 });
+
+test("room for many states takes little memory until they come", () => {
+  const set = new VisitedSet();
+  const before = process.memoryUsage.rss();
+  set.reserve(2 ** 26);
+  expect(process.memoryUsage.rss() - before).toBeLessThan(Math.max(set.bytes / 2, 2 ** 27));
+});

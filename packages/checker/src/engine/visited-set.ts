@@ -196,10 +196,13 @@ function emptyTables(slots: number, isShared: boolean): Tables {
   return { tags: new Uint8Array(zeros(slots, isShared)), lanes: new Int32Array(zeros(laneBytes, isShared)) };
 }
 
-/** Each page is written once. If it were read first, the system would interrupt all other threads at the first write, to replace it. */
+/**
+ * Each page is written once. If it were read first, the system would interrupt all other threads at the first write, to replace it.
+ * A single search leaves large tables as they are, since it may end early, and pages take no memory until they are written.
+ */
 function zeros(length: number, isShared: boolean): ArrayBufferLike {
   const bytes = new Uint8Array(isShared ? new SharedArrayBuffer(length) : new ArrayBuffer(length));
-  for (let at = 0; at < length; at += PAGE_BYTES) bytes[at] = 0;
+  if (isShared || length < LARGE_BYTES) for (let at = 0; at < length; at += PAGE_BYTES) bytes[at] = 0;
   return bytes.buffer;
 }
 

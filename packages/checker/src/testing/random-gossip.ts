@@ -38,7 +38,7 @@ const table = fc.record({
   hasLoss: rarely,
   hasDuplicate: rarely,
   hasCrash: rarely,
-  hasTimeout: rarely,
+  hasTimeout: fc.boolean(),
   hasClient: rarely,
   forbidsDeadlock: rarely,
   /** The local state whose arrivals the observer counts. */
@@ -95,7 +95,7 @@ const claims = {
   quiescent: (aim) => ({ quiescent: { claim: (state) => !areAllAt(state, aim) } }),
 } satisfies { readonly [name: string]: (aim: Aim) => AutomataOptions };
 
-function tablesOf({ nodes, litter }: Table): Automata {
+function tablesOf({ nodes, litter, hasTimeout }: Table): Automata {
   const sent = ([to, kind]: readonly [number, number]): ReturnType<typeof send> =>
     send(NODES[to] as string, KINDS[kind] as string);
   const entries = nodes.map(({ first, rules }, node) => {
@@ -103,12 +103,15 @@ function tablesOf({ nodes, litter }: Table): Automata {
     const reactions = rules.flatMap((rule, at) => {
       const kind = at % KINDS.length;
       const name = `${STATES[Math.floor(at / KINDS.length)]} ${KINDS[kind]}`;
-      return rule === null ? [] : [[name, [STATES[rule[0]], ...rule[1].filter((its) => its[1] > kind).map(sent)]]];
+      if (rule === null) return [];
+      // A timer that is first set late in the search adds an action then.
+      const timers = hasTimeout && at % 5 === 4 ? [set(`late ${node} ${at}`)] : [];
+      return [[name, [STATES[rule[0]], ...timers, ...rule[1].filter((its) => its[1] > kind).map(sent)]]];
     });
     const others = {
       "new start": ["new", set("tick"), ...unneeded, ...first.map(sent)],
-      "one tick": ["three", send("ada", "c")],
-      "one go": ["TWO", send("bob", "c")],
+      "one tick": ["three", set("tock"), send("ada", "c")],
+      "one go": ["TWO", set("asked"), send("bob", "c")],
     };
     return [NODES[node], { ...Object.fromEntries(reactions), ...others }];
   });
