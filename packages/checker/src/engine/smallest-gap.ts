@@ -75,15 +75,15 @@ function smallestCloseGap(tables: FingerprintTables, begin: number, end: number,
   return smallest;
 }
 
-/** By sorting, for sets whose fingerprints are all far apart. Only small sets are like that. */
+/** By sorting, for sets whose fingerprints are all far apart. They are few, but may have room for many: `entries()` would take seconds. */
 function smallestGapSorted({ tags, lanes }: FingerprintTables): number {
-  const all = new BigUint64Array(tags.reduce((count, tag) => (tag === 0 ? count : count + 1), 0));
-  let filled = 0;
-  for (const [slot, tag] of tags.entries()) {
-    if (tag === 0) continue;
+  const found: bigint[] = [];
+  for (let slot = 0; slot < tags.length; slot++) {
+    if (tags[slot] === 0) continue;
     const [lo, hi] = [lanes[slot * 2] as number, lanes[slot * 2 + 1] as number];
-    all[filled++] = (BigInt(hi >>> 0) << 32n) + BigInt(lo >>> 0);
+    found.push((BigInt(hi >>> 0) << 32n) + BigInt(lo >>> 0));
   }
+  const all = BigUint64Array.from(found);
   all.sort();
   return all.reduce(
     (smallest, value, at) => (at === 0 ? smallest : Math.min(smallest, Number(value - (all[at - 1] ?? 0n)))),
