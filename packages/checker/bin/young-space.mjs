@@ -1,6 +1,6 @@
-// V8's space for young objects has 1 MiB at first. A command's start would collect garbage ten times, and once all of it, which takes a
-// fifteenth of a short command. A flag that stays set would make Node compile its own modules again. So this file makes V8 enlarge the
-// space at once, which it does when 1 MiB of young objects have survived.
+// V8's space for young objects has 1 MiB at first, so a command's start would collect garbage many times. A flag that stays set would make
+// Node compile its own modules again. So this file makes V8 enlarge the space at once, which it does when 1 MiB of young objects have
+// survived. A member starts in the same way, in `packages/node/bin/new-space.cjs`; neither package can import the other.
 import { createRequire } from "node:module";
 
 const { setFlagsFromString } = createRequire(import.meta.url)("node:v8");

@@ -54,7 +54,7 @@ export class DeliveryLoop implements FlatLoop {
     this.#swaps.refined = refined;
   }
 
-  // In one piece, so that all it needs is in local variables. As several methods, it makes whole runs 4 to 7% slower.
+  // In one piece, so that all it needs is in local variables. As several methods, it was slower.
   expand(stretch: Stretch): void {
     const refined = this.#refined;
     refined?.catchUp();

@@ -31,8 +31,8 @@ const table = fc.record({
     }),
     { minLength: NODES.length, maxLength: NODES.length },
   ),
-  /** Messages that nobody needs, so that a bag may have more places than a word has bits. */
-  litter: fc.constantFrom(0, 0, 0, 24),
+  /** Messages that their receiver ignores, so that a bag may have more places than a word has bits. */
+  ignored: fc.constantFrom(0, 0, 0, 24),
   /** The last ones have no flat loop. */
   network: fc.oneof({ weight: 5, arbitrary: fc.constant("bag") }, fc.constantFrom("consumes", "partition", "fifo")),
   hasLoss: rarely,
@@ -95,11 +95,11 @@ const claims = {
   quiescent: (aim) => ({ quiescent: { claim: (state) => !areAllAt(state, aim) } }),
 } satisfies { readonly [name: string]: (aim: Aim) => AutomataOptions };
 
-function tablesOf({ nodes, litter, hasTimeout }: Table): Automata {
+function tablesOf({ nodes, ignored, hasTimeout }: Table): Automata {
   const sent = ([to, kind]: readonly [number, number]): ReturnType<typeof send> =>
     send(NODES[to] as string, KINDS[kind] as string);
   const entries = nodes.map(({ first, rules }, node) => {
-    const unneeded = Array.from({ length: node === 0 ? litter : 0 }, (_, at) => send("cy", `litter ${at}`));
+    const unneeded = Array.from({ length: node === 0 ? ignored : 0 }, (_, at) => send("cy", `ignored ${at}`));
     const reactions = rules.flatMap((rule, at) => {
       const kind = at % KINDS.length;
       const name = `${STATES[Math.floor(at / KINDS.length)]} ${KINDS[kind]}`;
