@@ -91,9 +91,9 @@ test("takes 10 to 16 bytes a state once it is large", () => {
   expect(set.size).toBe(60_000);
 });
 
-test("room for many states takes little memory until they come", () => {
+test.each([6.1e6, 5e7, 2 ** 26])("room for %d states takes little memory until they come", (states) => {
   const set = new VisitedSet();
   const before = process.memoryUsage.rss();
-  set.reserve(2 ** 26);
-  expect(process.memoryUsage.rss() - before).toBeLessThan(Math.max(set.bytes / 2, 2 ** 27));
+  set.reserve(states);
+  expect(process.memoryUsage.rss() - before).toBeLessThan(2 ** 25);
 });

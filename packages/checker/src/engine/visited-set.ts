@@ -191,19 +191,18 @@ export interface FingerprintTables extends Tables {
   readonly capacity: number;
 }
 
-function emptyTables(slots: number, isShared: boolean): Tables {
-  const laneBytes = slots * 2 * Int32Array.BYTES_PER_ELEMENT;
-  return { tags: new Uint8Array(zeros(slots, isShared)), lanes: new Int32Array(zeros(laneBytes, isShared)) };
-}
-
 /**
  * Each page is written once. If it were read first, the system would interrupt all other threads at the first write, to replace it.
  * A single search leaves large tables as they are, since it may end early, and pages take no memory until they are written.
  */
-function zeros(length: number, isShared: boolean): ArrayBufferLike {
-  const bytes = new Uint8Array(isShared ? new SharedArrayBuffer(length) : new ArrayBuffer(length));
-  if (isShared || length < LARGE_BYTES) for (let at = 0; at < length; at += PAGE_BYTES) bytes[at] = 0;
-  return bytes.buffer;
+function emptyTables(slots: number, isShared: boolean): Tables {
+  const writesPages = isShared || slots * SLOT_BYTES < LARGE_BYTES;
+  const zeros = (length: number): ArrayBufferLike => {
+    const bytes = new Uint8Array(isShared ? new SharedArrayBuffer(length) : new ArrayBuffer(length));
+    if (writesPages) for (let at = 0; at < length; at += PAGE_BYTES) bytes[at] = 0;
+    return bytes.buffer;
+  };
+  return { tags: new Uint8Array(zeros(slots)), lanes: new Int32Array(zeros(slots * 2 * Int32Array.BYTES_PER_ELEMENT)) };
 }
 
 /** A tag that differs for most fingerprints: the lowest byte, or 255 if that is 0, since 0 means an empty slot. */
