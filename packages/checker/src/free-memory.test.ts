@@ -52,6 +52,7 @@ test.runIf(process.platform === "linux")("a search ends before the system would 
   );
   const result = await run(grid);
   expect([result.verdict, result.limit]).toEqual(["incomplete", "memory"]);
+  expect(result.fullHeap).toBeUndefined();
 });
 
 test.runIf(process.platform === "linux")("a set that has no memory to grow keeps what it has", () => {

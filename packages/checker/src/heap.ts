@@ -30,9 +30,24 @@ export function isHeapFull(): boolean {
   return liveShare >= USED_MAX;
 }
 
+/** The warning for a run that a full heap has ended. The machine may have far more memory than Node takes by itself. */
+export function fullHeapSentence(): string {
+  const mebibytes = Math.round(heapBytes() / 2 ** 20);
+  return (
+    `Node's heap of ${mebibytes} MiB is full, so no more states were explored. ` +
+    `If the machine has more memory, set NODE_OPTIONS=--max-old-space-size=${2 * mebibytes} or higher.`
+  );
+}
+
 function usedShare(): number {
-  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
-  return used / (MEGABYTES_SET === 0 ? Math.max(limit - YOUNG_BYTES_MAX, limit / 2) : MEGABYTES_SET * 2 ** 20);
+  return getHeapStatistics().used_heap_size / heapBytes();
+}
+
+/** The room for long-lived values. */
+function heapBytes(): number {
+  if (MEGABYTES_SET !== 0) return MEGABYTES_SET * 2 ** 20;
+  const limit = getHeapStatistics().heap_size_limit;
+  return Math.max(limit - YOUNG_BYTES_MAX, limit / 2);
 }
 
 export function collectGarbage(): void {

@@ -85,6 +85,8 @@ export interface RunResult extends Progress {
    * with reductions, workers, a checkpoint or a disk.
    */
   readonly unreadHistories?: readonly string[];
+  /** A sentence on how to get further, if the memory that ended the run was Node's heap. */
+  readonly fullHeap?: string;
   /** Why the disk took no more states, if that ended the run. */
   readonly notStored?: string;
   /** Sentences on files that failed after the search had ended. The verdict does not depend on them. */

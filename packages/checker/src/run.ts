@@ -9,7 +9,7 @@ import { Explorer } from "./engine/explorer.ts";
 import type { Limits } from "./engine/limits.ts";
 import type { System } from "./engine/system.ts";
 import { isMemoryFull } from "./free-memory.ts";
-import { isHeapFull } from "./heap.ts";
+import { fullHeapSentence, isHeapFull } from "./heap.ts";
 import { DiskError, withDisk } from "./disk/disk-errors.ts";
 import { DiskSearch } from "./disk/disk-search.ts";
 import type { DiskPlace } from "./disk/disk-search.ts";
@@ -193,6 +193,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     (checkpoints === null ? started : performance.now()) + (limits.millisecondsMax ?? Number.POSITIVE_INFINITY);
   let yielded = performance.now();
   let slice = 1;
+  let hasFullHeap = false;
   /** Begins the next level, unless it has to wait for something. A search may have tens of thousands, so it does not end its turn. */
   const hasGoneOn = (): boolean => {
     if (reduction !== null) explorer = reduction.follow(explorer);
@@ -213,7 +214,8 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
       slice = now - begun > SLICE_MILLISECONDS ? Math.max(1, slice >> 1) : Math.min(2 * slice, SLICE_STATES_MAX);
       if (now > end) return;
       // Within a whole turn, large states could fill what is left of a small heap.
-      if (isHeapFull()) explorer.stop("memory");
+      hasFullHeap = isHeapFull();
+      if (hasFullHeap) explorer.stop("memory");
     } while (!explorer.done && now < yielded + TURN_MILLISECONDS);
   };
   /** Saves the search if it is due, or can't be saved later. States on the disk are never saved. */
@@ -286,6 +288,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     ...(tellsReads && system instanceof ClusterSystem ? { unreadHistories: unreadIn(system) } : {}),
     ...(checkpoints?.hadReadMessages === true ? { readsMessages: true } : {}),
     ...(checkpoints !== null && wasOnDisk ? { notSaved: "a search on the disk is not saved" } : {}),
+    ...(found.limit === "memory" && hasFullHeap ? { fullHeap: fullHeapSentence() } : {}),
     ...(found.limit === "disk" ? { notStored: disk?.failure ?? "" } : {}),
     ...(disk !== null && disk.faults.length > 0 ? { fileFaults: disk.faults } : {}),
   };

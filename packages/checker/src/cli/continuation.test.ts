@@ -17,6 +17,14 @@ test("a report says how the search can go on", () => {
   ]);
 });
 
+test("the disk is no way out of a full heap", () => {
+  const full = { limit: "memory", fullHeap: "Node's heap is full." } as const;
+  expect(continuationLines(full, nowhere)).toEqual([]);
+  expect(continuationLines(full, { ...nowhere, checkpoint: "saved" })).toEqual([
+    "With a larger heap, the same command goes on from the states that are saved in saved.",
+  ]);
+});
+
 test("a full disk is named, with what to do and what is lost", () => {
   const full = { limit: "disk", notStored: "ENOSPC: no space left on device, write" } as const;
   const onDisk = { ...nowhere, disk: "/mnt", mayUseDisk: false };

@@ -18,14 +18,17 @@ export function continuationLines(
     limit,
     notSaved,
     notStored,
+    fullHeap,
     generated,
-  }: Pick<RunResult, "limit" | "notSaved" | "notStored"> & { readonly generated?: number },
+  }: Pick<RunResult, "limit" | "notSaved" | "notStored" | "fullHeap"> & { readonly generated?: number },
   { checkpoint, disk, mayUseDisk, isUnsaved = false }: Places,
 ): readonly string[] {
   if (limit === null) return [];
   const full = limit === "disk" ? [`The folder ${disk} took no more: ${notStored}.`] : [];
+  // Only fingerprints and waiting states go to the disk, and they are not in the heap.
+  const needsDisk = limit === "memory" && fullHeap === undefined && mayUseDisk;
   if (checkpoint === null) {
-    if (limit === "memory" && mayUseDisk) return ["With --disk FOLDER, the search goes on when its memory is full."];
+    if (needsDisk) return ["With --disk FOLDER, the search goes on when its memory is full."];
     if (limit !== "disk") return [];
     const advice = "With more room there, or in another folder, the search gets further. It begins again, unless";
     return [...full, `${advice} --checkpoint FILE has saved what it found in memory.`];
@@ -33,17 +36,15 @@ export function continuationLines(
   if (generated === 0) return [`The search had not begun, so ${checkpoint} was not changed.`];
   if (isUnsaved)
     return [...full, `The search ended before it could be saved in ${checkpoint}, so the next run begins again.`];
-  const condition =
-    limit === "max-states" || limit === "max-depth"
-      ? `With a higher --${limit}, the`
-      : limit === "memory" && mayUseDisk
-        ? "With --disk FOLDER, the"
-        : limit === "disk"
-          ? "With more room there, or with another folder, the"
-          : "The";
+  const condition = (): string => {
+    if (limit === "max-states" || limit === "max-depth") return `With a higher --${limit}, the`;
+    if (fullHeap !== undefined) return "With a larger heap, the";
+    if (needsDisk) return "With --disk FOLDER, the";
+    return limit === "disk" ? "With more room there, or with another folder, the" : "The";
+  };
   return [
     ...full,
-    `${condition} same command goes on from the states that are saved in ${checkpoint}.`,
+    `${condition()} same command goes on from the states that are saved in ${checkpoint}.`,
     ...(notSaved === undefined ? [] : [`What was found after that is not in it: ${notSaved}.`]),
   ];
 }

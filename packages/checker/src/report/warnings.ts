@@ -8,12 +8,13 @@ const NEEDS_MESSAGES_AGAIN: string =
 
 /** Sentences on why a result may mean less than it seems to. */
 export function warningsOf(result: RunResult): readonly string[] {
-  const { missingFields = [], oddOptions = [], needsMessagesAgain = false, properties, verdict } = result;
+  const { missingFields = [], oddOptions = [], needsMessagesAgain = false, fullHeap, properties, verdict } = result;
   const isEmpty = verdict === "holds" && properties.length === 0;
   return [
     ...missingFields,
     ...oddOptions,
     ...(isEmpty ? [NO_PROPERTIES] : []),
     ...(needsMessagesAgain ? [NEEDS_MESSAGES_AGAIN] : []),
+    ...(fullHeap === undefined ? [] : [fullHeap]),
   ];
 }

@@ -8,7 +8,7 @@ import { prepare } from "../before-search.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { strayTimeout } from "../cluster/timers.ts";
 import type { System } from "../engine/system.ts";
-import { isHeapFull } from "../heap.ts";
+import { fullHeapSentence, isHeapFull } from "../heap.ts";
 import type { Model } from "../model/model.ts";
 import { oddOptionsOf } from "../odd-options.ts";
 import { keyOf } from "../properties.ts";
@@ -111,7 +111,10 @@ export async function simulateWith(
   let late: string | null = null;
   // However little time there is, the first run takes a step if it has one.
   const hasTime = (): boolean => runs.steps + runs.count === 0 || performance.now() < started + millisecondsMax;
-  while (late === null && !isOver() && hasTime() && signal?.aborted !== true && !isHeapFull()) {
+  let hasFullHeap = false;
+  while (late === null && !isOver() && hasTime() && signal?.aborted !== true) {
+    hasFullHeap = isHeapFull();
+    if (hasFullHeap) break;
     late = watchdog(work);
     onProgress(progress());
     await yieldToEvents();
@@ -133,7 +136,8 @@ export async function simulateWith(
   const shortest = isToShorten ? await shortestOf(shorterPaths(system, path, fault), watchdog, mayGoOn) : null;
   const trace = fault === null ? null : traceOfPath(system, shortest ?? path);
   const properties = propertiesOf(system, runs.reached, fault, trace, watchdog);
-  const warnings = fault === null ? warningsOf(subject, system, properties) : [];
+  const ofHeap = hasFullHeap ? [fullHeapSentence()] : [];
+  const warnings = fault === null ? [...warningsOf(subject, system, properties), ...ofHeap] : [];
   return {
     ...progress(),
     ...(warnings.length === 0 ? {} : { warnings }),

@@ -80,7 +80,8 @@ export class Coordinator {
     const place = (part: number): number => (part === this.#finder?.part ? -1 : part);
     const results = [...this.#results].sort(([a], [b]) => place(a) - place(b)).map(([, result]) => result);
     if (this.isDivided) return mergeResults(results);
-    return results.find(({ limit }) => limit === null) ?? (results[0] as RunResult);
+    const ended = results.find(({ limit }) => limit === null);
+    return ended ?? results.find(({ fullHeap }) => fullHeap !== undefined) ?? (results[0] as RunResult);
   }
 
   /** Ends all searches once they have done the runs before a finding, in which they may still make an earlier one. */
