@@ -240,12 +240,17 @@ describe("the property has a note if the second search has no verdict", () => {
   });
 });
 
-test.each(["time-limit", "interrupted"] as const)("a second search that ends by %s is not a success", async (limit) => {
+test.each([
+  { limit: "time-limit" },
+  { limit: "interrupted" },
+  { limit: "memory" },
+  { limit: "memory", fullHeap: "Full." },
+] as const)("a second search that ends with %j is not a success", async (end) => {
   const claim: Options = { eventually: { done } };
   const first = await run(early({ ...claim, network: { consumes: false } }));
   const subject = early(claim);
-  const stopped = async (variant: Cluster) => ({ ...(await run(variant, { statesMax: 1 })), limit });
-  expect(await judgeAgain(subject, open(subject), first, stopped)).toMatchObject({ verdict: "incomplete", limit });
+  const stopped = async (variant: Cluster) => ({ ...(await run(variant, { statesMax: 1 })), ...end });
+  expect(await judgeAgain(subject, open(subject), first, stopped)).toMatchObject({ verdict: "incomplete", ...end });
 });
 
 test("the checkpoint stays until the second search has ended", async () => {

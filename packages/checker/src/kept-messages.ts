@@ -65,8 +65,11 @@ export async function judgeAgain(
   });
   if (consumed === null) return marked(result, []);
   const judged = { ...marked(result, verdictsOf(consumed, result)), seconds: result.seconds + consumed.seconds };
-  const { limit } = consumed;
-  if (limit === "time-limit" || limit === "interrupted") return { ...judged, verdict: "incomplete", limit };
+  const { limit, fullHeap } = consumed;
+  // Its own bounds end it alike on every machine. After any other limit, the next run may find a violation.
+  if (limit !== null && limit !== "max-states" && limit !== "max-depth") {
+    return { ...judged, verdict: "incomplete", limit, ...(fullHeap === undefined ? {} : { fullHeap }) };
+  }
   const broken = consumed.properties.find(({ verdict }) => verdict === "violated");
   // A timer that only its budget keeps from firing may be what sends the message again.
   const mayBeBudget = broken?.kind === "deadlock" && (options.timeouts ?? "unlimited") !== "unlimited";
