@@ -89,6 +89,14 @@ test("a mutant does not count if a limit ends the search without its edit early"
   });
 });
 
+test("a mutant has not survived if a limit ends its own search early", async () => {
+  const stopped = { verdict: "incomplete", limit: "memory", fullHeap: "The heap is full." } as const;
+  await expect(searchesOf({ parameters: { max: 3, small: 9 } }, stopped)).rejects.toMatchObject({
+    exitCode: EXIT.incomplete,
+    message: expect.stringMatching(/is not caught, but its search was stopped \(memory\).* The heap is full\./),
+  });
+});
+
 test("a search without a limit on depth, or for a step that throws, is never a quick one", async () => {
   const stuck = { replace: "counter < 0 ?", property: "atGoal", parameters: { goal: 1 } };
   expect(await searchesOf(stuck)).toEqual(["usual", "usual"]);

@@ -190,6 +190,10 @@ export async function doJob(
     throw new UserError(EXIT.expectation, `${jobTitle(job)} does not fit the code that it edits: ${thrown.message}.`);
   }
   const caught = catchOf(mutant, result);
+  if (caught === null && result.limit !== null) {
+    const why = `its search was stopped (${result.limit}), so ${mutant.property} may still break`;
+    throw stoppedError(`${jobTitle(job)} is not caught, but ${why}.`, result);
+  }
   if (caught === null || isProved(proved, parameters, mutant.property)) {
     return { parameters, result, breaksUnedited: false };
   }
@@ -207,7 +211,7 @@ export async function doJob(
   const again = await searchUnedited(unedited, isWhole ? {} : { depthMax: result.depth }, search);
   if (again !== null && again.limit !== null && again.limit !== "max-depth") {
     const why = `the search without its edit was stopped (${again.limit}), so ${mutant.property} may break there too`;
-    throw new UserError(EXIT.incomplete, `${jobTitle(job)} is caught, but ${why}. Give it smaller parameters.`);
+    throw stoppedError(`${jobTitle(job)} is caught, but ${why}.`, again);
   }
   const breaksUnedited = again !== null && catchOf(mutant, again) !== null;
   const failure = breaksUnedited ? null : (again?.failure ?? null);
@@ -217,6 +221,12 @@ export async function doJob(
     throw new UserError(EXIT.expectation, `${jobTitle(job)} shows nothing, since ${why}`);
   }
   return { parameters, result, breaksUnedited };
+}
+
+/** A mutant is neither caught nor a survivor if a limit has ended one of its searches. */
+function stoppedError(sentence: string, { fullHeap }: RunResult): UserError {
+  const advice = fullHeap === undefined ? "Give it smaller parameters." : `${fullHeap} Or give it smaller parameters.`;
+  return new UserError(EXIT.incomplete, `${sentence} ${advice}`);
 }
 
 /**
