@@ -13,9 +13,10 @@ const USED_MAX = 0.75;
  * user has set `--max-old-space-size`, that is the limit.
  */
 const YOUNG_BYTES_MAX = 192 * 2 ** 20;
-const OPTIONS = [process.env["NODE_OPTIONS"] ?? "", ...process.execArgv].join(" ");
+const SIZE = /--max[-_]old[-_]space[-_]size="?(\d+)/g;
+const FLAGS = process.execArgv.join(" ");
 /** As for V8, the last one counts, and 0 means that none is set. */
-const MEGABYTES_SET = Number([...OPTIONS.matchAll(/--max[-_]old[-_]space[-_]size="?(\d+)/g)].at(-1)?.[1] ?? 0);
+const MEGABYTES_SET = Number([...`${process.env["NODE_OPTIONS"] ?? ""} ${FLAGS}`.matchAll(SIZE)].at(-1)?.[1] ?? 0);
 
 /** The share of the heap that has to be filled again before garbage is collected again, since that takes long. */
 const GROWTH = 0.02;
@@ -32,11 +33,34 @@ export function isHeapFull(): boolean {
 
 /** The warning for a run that a full heap has ended. The machine may have far more memory than Node takes by itself. */
 export function fullHeapSentence(): string {
-  const mebibytes = Math.round(heapBytes() / 2 ** 20);
+  const { mebibytes } = heapUse();
   return (
     `Node's heap of ${mebibytes} MiB is full, so no more states were explored. ` +
-    `If the machine has more memory, set NODE_OPTIONS=--max-old-space-size=${2 * mebibytes} or higher.`
+    `If the machine has more memory, ${adviceFor(2 * mebibytes)}.`
   );
+}
+
+/** The size of a heap, and how much of it is in use, garbage included. */
+export interface HeapUse {
+  readonly mebibytes: number;
+  readonly usedBytes: number;
+}
+
+export function heapUse(): HeapUse {
+  return { mebibytes: Math.round(heapBytes() / 2 ** 20), usedBytes: getHeapStatistics().used_heap_size };
+}
+
+/** Why the values of another process may not fit into this heap, and what to do; null if they fit. */
+export function lackOfHeap(other: HeapUse): string | null {
+  const { mebibytes } = heapUse();
+  if (mebibytes >= other.mebibytes || other.usedBytes < USED_MAX * heapBytes()) return null;
+  return `Node's heap had ${other.mebibytes} MiB then, and has only ${mebibytes} MiB now; ${adviceFor(other.mebibytes)}`;
+}
+
+/** A flag on Node's command line overrides `NODE_OPTIONS`. */
+function adviceFor(mebibytes: number): string {
+  const how = FLAGS.match(SIZE) === null ? "set NODE_OPTIONS=" : "start Node with ";
+  return `${how}--max-old-space-size=${mebibytes} or higher`;
 }
 
 function usedShare(): number {

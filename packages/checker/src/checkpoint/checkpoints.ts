@@ -5,9 +5,12 @@
 
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
+import { deserialize, serialize } from "node:v8";
 import { errorText } from "@quorate/core/words";
 import type { Explorer, SavedSearch } from "../engine/explorer.ts";
 import type { System } from "../engine/system.ts";
+import { heapUse, lackOfHeap } from "../heap.ts";
+import type { HeapUse } from "../heap.ts";
 import { readsMessages } from "../kept-messages.ts";
 import type { OrdersSeen } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
@@ -28,14 +31,14 @@ export interface CheckpointPlace {
 /** Why a checkpoint can't be used. */
 export class CheckpointError extends Error {}
 
-const FORMAT = "quorate-check checkpoint 2";
+const FORMAT = "quorate-check checkpoint 3";
 /** Saving takes at most one in so many parts of the time. */
 const SHARE = 20;
 
 interface Head {
   readonly format: typeof FORMAT;
   readonly identity: Identity;
-  readonly memory: unknown;
+  readonly heap: HeapUse;
   readonly missingFields?: ReturnType<MissingFields["save"]>;
   readonly fieldOrders?: OrdersSeen | undefined;
   readonly hasReadMessages?: boolean;
@@ -107,7 +110,7 @@ export class Checkpoints {
     const head: Head = {
       format: FORMAT,
       identity: this.#place.identity,
-      memory: this.#system.memory?.save(),
+      heap: heapUse(),
       missingFields: this.#system.missingFields?.save() ?? [],
       fieldOrders: this.#system.fieldOrders?.save(),
       hasReadMessages: this.hadReadMessages || readsMessages(this.#system),
@@ -116,7 +119,9 @@ export class Checkpoints {
     };
     const file = linkTarget(this.#place.file);
     makeFolder(dirname(file));
-    writeArrays(file, head, arrays);
+    // V8 ends the process if the values don't fit into its heap. So they are bytes until the head has been accepted.
+    const { buffer, byteOffset, length } = serialize(this.#system.memory?.save());
+    writeArrays(file, head, [new Uint8Array(buffer, byteOffset, length), ...arrays]);
   }
 
   #load(): void {
@@ -128,25 +133,30 @@ export class Checkpoints {
       if (error instanceof CheckpointError) throw error;
       throw new CheckpointError(`${file} is not a checkpoint: ${errorText(error)}; name another file`);
     }
-    const { memory, missingFields = [], fieldOrders, hasReadMessages = false, search, seconds } = read.head;
-    this.#system.memory?.load(memory);
+    const { missingFields = [], fieldOrders, hasReadMessages = false, search, seconds } = read.head;
+    const [values, ...arrays] = read.arrays;
+    this.#system.memory?.load(deserialize(values as Uint8Array));
     this.#system.missingFields?.load(missingFields);
     const { isVarying = false, dependent = null } = fieldOrders ?? {};
     this.#system.fieldOrders?.load(isVarying, dependent === null ? null : ImpureError.of(dependent));
     this.hadReadMessages = hasReadMessages;
-    this.#explorer.load({ ...search, arrays: read.arrays });
+    this.#explorer.load({ ...search, arrays });
     this.secondsBefore = seconds;
   }
 
-  /** @throws CheckpointError if the file is of another search */
+  /** @throws CheckpointError if the file is of another search, or too large for the heap */
   #accepted(head: Head): Head {
     const { file, identity } = this.#place;
     const advice = "delete it to begin again, or name another file";
     if (head.format !== FORMAT) throw new CheckpointError(`${file} is not a checkpoint of this version; ${advice}`);
     const other = Object.keys(identity).filter((what) => head.identity[what] !== identity[what]);
-    if (other.length === 0) return head;
-    throw new CheckpointError(
-      `the checkpoint ${file} is of a search that differs in its ${other.join(" and ")}; ${advice}`,
-    );
+    if (other.length > 0) {
+      const difference = `differs in its ${other.join(" and ")}`;
+      throw new CheckpointError(`the checkpoint ${file} is of a search that ${difference}; ${advice}`);
+    }
+    const lack = lackOfHeap(head.heap);
+    if (lack !== null)
+      throw new CheckpointError(`the checkpoint ${file} needs the heap that it was saved with: ${lack}`);
+    return head;
   }
 }

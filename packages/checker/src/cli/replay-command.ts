@@ -137,6 +137,7 @@ async function searchAgain(
     console.report(
       console.colors.yellow(`Incomplete: the search through all ${traces} was stopped (${result.limit}).`),
     );
+    if (result.fullHeap !== undefined) console.report(console.colors.yellow(result.fullHeap));
     return EXIT.incomplete;
   }
   const notes = unjudgedNotes(result);

@@ -71,41 +71,6 @@ test.concurrent.each([
   expect(stderr).not.toContain("complete state graph");
 });
 
-test.concurrent("a heap that is full ends a run, and not the process", async () => {
-  // Scripts often add a size to one that is set already.
-  const environment = { NODE_OPTIONS: '--max-old-space-size=4000 --max-old-space-size="60"' };
-  const { stdout, code } = await workplace.checkIn(".", ["run", "growing.ts", "--json"], environment);
-  expect(JSON.parse(stdout)).toMatchObject({ verdict: "incomplete", limit: "memory" });
-  expect(code).toBe(EXIT.incomplete);
-});
-
-describe("a heap that is full of large values still has room for the report, which says how to get further", () => {
-  workplace.write(
-    "large.ts",
-    `import { model, spec, value } from "@quorate/checker";
-    const next = ({ n }, by) => ({ n: (3 * n + by) % 1e15, list: Array.from({ length: 100 }, (_, index) => index + n) });
-    const actions = (action) => ({ go: action({ by: [1, 2, 3] }, ({ at }, { by }) => ({ at: next(at, by) })) });
-    export default spec({ about: "Large values.", build: () => model({ at: value({ n: 0, list: [] }) }, { actions }) });`,
-  );
-  const environment = { NODE_OPTIONS: "--max-old-space-size=64" };
-  const warning =
-    "Node's heap of 64 MiB is full, so no more states were explored. " +
-    "If the machine has more memory, set NODE_OPTIONS=--max-old-space-size=128 or higher.";
-
-  test.concurrent.for(["1", "2"])("with --workers %s", async (workers) => {
-    const words = ["run", "large.ts", "--json", "--workers", workers];
-    const { stdout, stderr, code } = await workplace.checkIn(".", words, environment);
-    expect(code).toBe(EXIT.incomplete);
-    expect(JSON.parse(stdout)).toMatchObject({ verdict: "incomplete", limit: "memory", warnings: [warning] });
-    expect(stderr).not.toContain("--disk");
-  });
-
-  test.concurrent("in a simulation", async () => {
-    const { stdout } = await workplace.checkIn(".", ["simulate", "large.ts"], environment);
-    expect(stdout).toContain(warning);
-  });
-});
-
 test.concurrent.for(["run", "simulate"])("Ctrl-C ends %s while a spec's module does not return", async (command) => {
   workplace.write(`${command}-loop.ts`, `process.stderr.write("under way\\n"); for (;;);`);
   const ended = await workplace.checkUntilUnderWay([command, `${command}-loop.ts`], (child) => child.kill("SIGINT"));

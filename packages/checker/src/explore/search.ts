@@ -93,7 +93,8 @@ function failureOf(walk: Walk, failure: RunResult["failure"]): SearchView["failu
 }
 
 /** Why the search left states unexplored; empty if it did not. */
-function endOf({ limit, queued }: RunResult): string {
+function endOf({ limit, queued, fullHeap }: RunResult): string {
+  if (fullHeap !== undefined) return "Node's heap is full; --max-old-space-size enlarges it";
   if (limit !== null) return REASON[limit];
   return queued > 0 ? "then every property had its verdict" : "";
 }

@@ -26,6 +26,14 @@ test("if a call takes too long for one search before the division, its result is
   expect(coordinator.result()).toBe(failed);
 });
 
+test("if one search fills its heap before the division, the result says so", async () => {
+  const coordinator = new Coordinator(2, {}, nothing, nothing);
+  const stopped = { ...(await run(countingCluster(), { statesMax: 1 })), limit: "memory" } as const;
+  coordinator.end(0, stopped);
+  coordinator.end(1, { ...stopped, fullHeap: "Full." });
+  expect(coordinator.result().fullHeap).toBe("Full.");
+});
+
 const offer: Offer = { fingerprints: new Int32Array(0), known: new Uint8Array(0), ends: new Int32Array(0) };
 const { tables } = new VisitedSet();
 

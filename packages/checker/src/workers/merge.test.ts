@@ -33,6 +33,14 @@ describe.each(["first", "last"])("if only the %s search", (place) => {
     expect(result.limit).toBe("max-depth");
   });
 
+  test("has filled its heap, that is said unless something else has ended the run", async () => {
+    const other = await searched({}, { depthMax: 1 });
+    const full = { ...other, limit: "memory", fullHeap: "Full." } as const;
+    expect(merged(full, { ...other, limit: "memory" }).fullHeap).toBe("Full.");
+    expect(merged(full, await searched({ always: { small: ({ x }) => x < 2 } })).fullHeap).toBeUndefined();
+    expect(merged({ ...full, queued: 0 }, { ...other, limit: "time-limit", queued: 1 }).fullHeap).toBeUndefined();
+  });
+
   test("has found a violation, it counts whatever the other has read, and other properties are unknown", async () => {
     const broken = await searched({ always: { small: ({ x }) => x < 2 } });
     const result = merged(broken, { ...(await searched()), readsMessages: true });

@@ -21,6 +21,7 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
   // A search without waiting states may have ended long before the others.
   const limited = results.filter(({ limit }) => limit !== null);
   const stopped = limited.find(({ queued }) => queued > 0) ?? limited[0];
+  const limit = found === undefined ? (stopped?.limit ?? null) : null;
   const fullHeap = limited.find((result) => result.fullHeap !== undefined)?.fullHeap;
   const isWhole = (found === undefined || hasSeenAll(found)) && stopped === undefined;
   const properties = propertiesOf(results, found, isWhole);
@@ -37,8 +38,8 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     properties,
     actions: actionsOf(results),
     outdegrees: outdegreesOf(results),
-    limit: found === undefined ? (stopped?.limit ?? null) : null,
-    ...(found === undefined && fullHeap !== undefined ? { fullHeap } : {}),
+    limit,
+    ...(limit === "memory" && fullHeap !== undefined ? { fullHeap } : {}),
     failure: found?.failure ?? null,
     collisionProbability: {
       optimistic: (distinct * Math.max(0, generated - distinct)) / 2 ** 64,
