@@ -59,7 +59,7 @@ const IS_SINGLE_RUN = process.argv.includes("run") && !process.argv.some((word) 
 function importedByNode(...folders: readonly string[]) {
   const root = ROOT.replaceAll(/[^\w/]/g, "\\$&");
   const sources = new RegExp(`^${root}(${folders.join("|")})/.*(?<!\\.test)\\.ts$`);
-  return { deps: { external: IS_SINGLE_RUN ? [sources, /source-hooks\.mjs$/] : [] } };
+  return { deps: { external: IS_SINGLE_RUN ? [sources] : [] } };
 }
 
 /**

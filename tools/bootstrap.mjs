@@ -13,25 +13,10 @@ function fail(message) {
 }
 
 function requireNode() {
-  const [ownMajor, ownMinor] = process.versions.node.split(".").map(Number);
-  // Such as ^20.19 || >=22.2
-  const wanted = readJson("package.json").engines.node.split(" || ");
-  const isFit = wanted.some((range) => {
-    const [major, minor] = range.replace(/^\D+/, "").split(".").map(Number);
-    return ownMajor === major ? ownMinor >= minor : ownMajor > major && range.startsWith(">=");
-  });
-  if (isFit) return;
-  const versions = wanted.map((range) => (range.startsWith(">=") ? `${range.slice(2)} or newer` : range.slice(1)));
-  fail(`Quorate needs Node ${versions.join(", or ")}; this is Node ${process.versions.node}.`);
-}
-
-/** On Node 22.2 to 22.11 the commands run, but npm leaves out the binaries of vitest, the linters and the formatter. */
-function requireNodeOfTools() {
-  const script = process.env.npm_lifecycle_event ?? "";
-  const [major, minor] = process.versions.node.split(".").map(Number);
-  if (major !== 22 || minor >= 12 || !/^(test|verify|lint|fix|format|unused)\b/.test(script)) return;
+  // Such as >=26
+  const least = Number(readJson("package.json").engines.node.slice(2));
   const own = process.versions.node;
-  fail(`npm run ${script} needs Node 22.12 or newer; this is Node ${own}. Update it, and delete node_modules.`);
+  if (Number.parseInt(own, 10) < least) fail(`Quorate needs Node ${least} or newer; this is Node ${own}.`);
 }
 
 /** What differs between the lock file and npm's own record of what it installed, or undefined when nothing does. */
@@ -65,7 +50,6 @@ function install() {
 }
 
 requireNode();
-requireNodeOfTools();
 const reason = missing();
 if (reason !== undefined) {
   console.error(`Installing dependencies with npm ci, because ${reason} is missing or outdated ...`);

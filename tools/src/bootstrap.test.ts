@@ -43,7 +43,7 @@ function bootstrap(
   npmCommand = "run-script",
 ): { status: number | null; stdout: string; stderr: string } {
   const root = plant({
-    "package.json": '{ "engines": { "node": ">=20.19" } }',
+    "package.json": '{ "engines": { "node": ">=26" } }',
     "package-lock.json": lock("2.0.0"),
     "tools/bootstrap.mjs": BOOTSTRAP,
     "tools/prepare.mjs": PREPARE,
@@ -112,35 +112,15 @@ test("an npm that installs something else is reported", () => {
   expect(stderr).toContain("npm ci succeeded, yet node_modules/zod is missing or outdated.");
 });
 
-const [major, minor] = process.versions.node.split(".").map(Number) as [number, number];
+const major = Number.parseInt(process.versions.node, 10);
+const needing = (least: number) => bootstrap({ "package.json": JSON.stringify({ engines: { node: `>=${least}` } }) });
 
-test.each([
-  [">=999.1", "999.1 or newer"],
-  [`^${major}.${minor + 1} || >=999.1`, `${major}.${minor + 1}, or 999.1 or newer`],
-  [`^${major - 1}.0 || >=${major}.${minor + 1}`, `${major - 1}.0, or ${major}.${minor + 1} or newer`],
-])("a Node that does not fit %s is reported", (range, versions) => {
-  const { status, stderr } = bootstrap({ "package.json": JSON.stringify({ engines: { node: range } }) });
+test("a Node that is too old is reported", () => {
+  const stderr = `Quorate needs Node ${major + 1} or newer; this is Node ${process.versions.node}.\n`;
 
-  expect(status).toBe(1);
-  expect(stderr).toBe(`Quorate needs Node ${versions}; this is Node ${process.versions.node}.\n`);
+  expect(needing(major + 1)).toMatchObject({ status: 1, stderr });
 });
 
-test.each([`^${major}.0 || >=999.1`, `^${major - 2}.0 || >=${major - 1}.99`])("a Node that fits %s is not", (range) => {
-  const { stderr } = bootstrap({ "package.json": JSON.stringify({ engines: { node: range } }) });
-
-  expect(stderr).not.toContain("Quorate needs Node");
-});
-
-test.each([
-  ["22.11.0", "test:long", true],
-  ["22.11.0", "check", false],
-  ["22.11.0", "format", true],
-  ["22.12.0", "test", false],
-])("with Node %s, npm run %s is refused: %s", (version, script, isRefused) => {
-  const pretend = `Object.defineProperty(process.versions, "node", { value: "${version}" });
-    process.env.npm_lifecycle_event = "${script}";
-    await import("./bootstrap.mjs");`;
-  const { status, stderr } = bootstrap({ "tools/pretend.mjs": pretend }, "pretend");
-
-  expect([status, stderr.includes("needs Node 22.12 or newer")]).toEqual([isRefused ? 1 : 0, isRefused]);
+test.each([major - 1, major])("this Node is new enough for %i", (least) => {
+  expect(needing(least).stderr).not.toContain("Quorate needs Node");
 });

@@ -2,12 +2,15 @@
 import { closeSync } from "node:fs";
 import { isatty } from "node:tty";
 import { start } from "./start.mjs";
-import { enlargeYoungSpace } from "./young-space.mjs";
-
-enlargeYoungSpace();
 
 /** As in src/exit.ts. */
 const SYSTEM_ERROR = 153;
+
+// npm only warns about `engines`.
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  process.stderr.write(`quorate-check: This is Node ${process.versions.node}. Install Node 26 or newer.\n`);
+  process.exit(SYSTEM_ERROR);
+}
 
 // If the reader closes the pipe, as in `| head`, exit as other commands do: with the code of SIGPIPE.
 process.stdout.on("error", (error) => {

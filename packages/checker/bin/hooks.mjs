@@ -23,10 +23,10 @@ function isModule({ url, format }) {
 /** The compiled modules by their sources, both as URLs. */
 let compiled = {};
 /** Gets the path of each file that is imported, and that of its importer. */
-let port;
+let imports;
 
 export function initialize(data) {
-  ({ compiled, port } = data);
+  ({ compiled, imports } = data);
 }
 
 /** Where an installed package has them. */
@@ -40,24 +40,12 @@ export function load(url, context, nextLoad) {
   return { format: "module", source: readFileSync(fileURLToPath(url), "utf8"), shortCircuit: true };
 }
 
-/** With asynchronous hooks and without `"type": "module"`, tsx compiles a file to the older format if names are imported from it. */
-const IN_OLDER_FORMAT = /%3Ftsx-commonjs-.*/;
-
-/** Node would take all exports of such a file together for its default export. */
-function withDefault(url) {
-  const from = JSON.stringify(url);
-  const source = `import all from ${from}; export * from ${from}; export default all?.__esModule && "default" in all ? all.default : all;`;
-  return { url: `data:text/javascript;base64,${btoa(source)}`, format: "module", shortCircuit: true };
-}
-
 const pathOf = (url = "") => (url.startsWith("file:") ? fileURLToPath(url) : null);
 
 function asModule(resolved, specifier, importer) {
   const url = compiled[resolved.url];
   if (url !== undefined) return { url, format: "module", shortCircuit: true };
-  const source = resolved.url.replace(IN_OLDER_FORMAT, "");
-  if (source !== resolved.url && isModule({ url: source })) return withDefault(resolved.url);
-  if (!isOwn(specifier) && resolved.url.startsWith("file:")) port.postMessage([pathOf(resolved.url), pathOf(importer)]);
+  if (!isOwn(specifier) && resolved.url.startsWith("file:")) imports.push([pathOf(resolved.url), pathOf(importer)]);
   return isModule(resolved) ? { ...resolved, format: "module" } : resolved;
 }
 
@@ -92,23 +80,7 @@ function attemptsFor(specifier, context) {
   return [...names.map((name) => [name, context]), ...fromChecker];
 }
 
-export async function resolve(specifier, context, nextResolve) {
-  // The imports of `withDefault`.
-  if (context.parentURL?.startsWith("data:") && IN_OLDER_FORMAT.test(specifier))
-    return { url: specifier, format: "commonjs", shortCircuit: true };
-  let fault;
-  for (const [name, from] of attemptsFor(specifier, context)) {
-    try {
-      return asModule(await nextResolve(name, from), specifier, context.parentURL);
-    } catch (error) {
-      fault = error;
-    }
-  }
-  throw fault;
-}
-
-/** The same for versions of Node that expect synchronous hooks. */
-export function resolveSync(specifier, context, nextResolve) {
+export function resolve(specifier, context, nextResolve) {
   let fault;
   for (const [name, from] of attemptsFor(specifier, context)) {
     try {

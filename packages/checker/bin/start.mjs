@@ -5,15 +5,6 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import * as module from "node:module";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
-
-/** Where tsx has synchronous hooks, ours have to be so too, or they would come second. Node 26 also warns about asynchronous ones. */
-function hasSynchronousHooks() {
-  // `localeCompare` would take many milliseconds at its first call.
-  const [major, minor, patch] = process.versions.node.split(".").map((part) => Number.parseInt(part, 10));
-  const isAtLeast = (...least) => (major - least[0] || minor - least[1] || patch - least[2]) >= 0;
-  return isAtLeast(25, 1, 0) || (major === 24 && isAtLeast(24, 11, 1)) || (major === 22 && isAtLeast(22, 22, 3));
-}
 
 /** The modules that the command and its threads begin with, and the one that tells them how specs are loaded. */
 const BEGINNINGS = new URL("./beginnings.json", import.meta.url);
@@ -36,7 +27,7 @@ export async function start(beginning) {
     return urlOf(url);
   };
   importing.engine = engine;
-  importing.imports = importsSoFar;
+  importing.imports = () => imports;
   await import(urlOf(beginning));
 }
 
@@ -91,25 +82,14 @@ function specsIn(folder) {
   });
 }
 
-/** The hooks, which may run in another thread, send the paths of imported files and of their importers here. */
-const imported = new MessageChannel();
+/** The path of each file that the hooks have seen imported, with that of its importer. */
 const imports = [];
-
-function importsSoFar() {
-  for (let next; (next = receiveMessageOnPort(imported.port1));) imports.push(next.message);
-  return imports;
-}
 
 /** From now on, modules in TypeScript can be imported. */
 async function allowSources(compiled) {
-  // `module.register` starts a thread for hooks. With synchronous hooks there is none, and it would cost more than this hook saves.
-  if (!hasSynchronousHooks()) module.register(new URL("./esbuild-hooks.mjs", import.meta.url));
   const { register } = await import("tsx/esm/api");
   register();
-  const data = { compiled, port: imported.port2 };
-  if (hasSynchronousHooks()) {
-    const { initialize, load, resolveSync } = await import("./hooks.mjs");
-    initialize(data);
-    module.registerHooks({ resolve: resolveSync, load });
-  } else module.register(new URL("./hooks.mjs", import.meta.url), { data, transferList: [data.port] });
+  const { initialize, load, resolve } = await import("./hooks.mjs");
+  initialize({ compiled, imports });
+  module.registerHooks({ resolve, load });
 }

@@ -11,7 +11,7 @@ const forever = (): never => {
 
 test("a call that never returns is stopped; errors and results pass", () => {
   let done = 0;
-  expect(returnsWithin(60_000, () => void done++)).toBe(true);
+  expect(returnsWithin(60_000, () => done++)).toBe(true);
   expect(done).toBe(1);
   expect(returnsWithin(20, forever)).toBe(false);
   const error = new Error("its own");
@@ -36,7 +36,7 @@ test("a call is not blamed alone if the process has hardly run", () => {
 test("long work ends at its time limit, or by itself", () => {
   let done = 0;
   expect(runUntilStopped(20, forever)).toBe("time-limit");
-  expect(runUntilStopped(Number.POSITIVE_INFINITY, () => void done++)).toBe(null);
+  expect(runUntilStopped(Number.POSITIVE_INFINITY, () => done++)).toBe(null);
   expect(done).toBe(1);
 });
 

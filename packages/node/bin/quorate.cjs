@@ -2,9 +2,6 @@
 // The start files are CommonJS, since Node's loader of modules would slow each start down.
 "use strict";
 
-// Before anything else fills the space.
-if (process.argv[2] === "serve") require("./new-space.cjs").enlargeNewSpace();
-
 const { closeSync } = require("node:fs");
 const { join } = require("node:path");
 const { isatty } = require("node:tty");
@@ -13,9 +10,16 @@ const { imports } = require("../package.json");
 const { runStored } = require("./stored-code.cjs");
 
 /** As in src/exit.ts. */
+const SYSTEM_ERROR = 71;
 const DISK_ERROR = 74;
 /** Node's code for a module that waits for something that never happens. */
 const UNFINISHED = 13;
+
+// npm only warns about `engines`, and a member must not find out while it changes its data.
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  process.stderr.write(`quorate: This is Node ${process.versions.node}. Install Node 26 or newer.\n`);
+  process.exit(SYSTEM_ERROR);
+}
 
 // If the reader closes the pipe, as in `| head`, exit as other commands do: with the code of SIGPIPE.
 process.stdout.on("error", (error) => {

@@ -1,5 +1,5 @@
 // Runs a script with the compiled form of its functions, which an earlier run has stored beside it. Otherwise V8 would compile them
-// again, which takes a fifth of a member's start. Node itself can only store those of modules, and only from version 22.1 on.
+// again, which takes a fifth of a member's start. Node itself can only store those of modules.
 "use strict";
 
 const { closeSync, fstatSync, openSync, readFileSync, rmSync, statSync } = require("node:fs");

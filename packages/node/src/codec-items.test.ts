@@ -1,7 +1,7 @@
 /** Lists whose items are decoded one by one, or copied as they are. */
 
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { TAG } from "./codec-format.ts";
 import * as reader from "./codec-reader.ts";
@@ -29,8 +29,8 @@ function decoded(item: ReturnType<typeof itemsOf>[number]): readonly Plain[] {
   return isDecoded(item) ? item : item.decoded();
 }
 
-test("each item of a list can be decoded by itself, in any order", () => {
-  fc.assert(
+test("each item of a list can be decoded by itself, in any order", async () => {
+  await fc.assert(
     fc.property(lists, (value) => {
       const items = itemsIn(value);
       expect(items.toReversed().map(decoded).toReversed()).toStrictEqual(value);
@@ -40,8 +40,8 @@ test("each item of a list can be decoded by itself, in any order", () => {
   );
 });
 
-test("a list of items has the same bytes, whichever of them were decoded", () => {
-  fc.assert(
+test("a list of items has the same bytes, whichever of them were decoded", async () => {
+  await fc.assert(
     fc.property(lists, fc.array(fc.boolean(), { minLength: 6, maxLength: 6 }), (value, areDecoded) => {
       const items = itemsIn(value).map((item, at) => (areDecoded[at] === true ? decoded(item) : item));
       expect(encodeItems(items).equals(encode(value))).toBe(true);
@@ -50,8 +50,8 @@ test("a list of items has the same bytes, whichever of them were decoded", () =>
   );
 });
 
-test("items of several lists can be put together, although their fields have other numbers there", () => {
-  fc.assert(
+test("items of several lists can be put together, although their fields have other numbers there", async () => {
+  await fc.assert(
     fc.property(lists, lists, (one, other) => {
       const both = itemsIn(one).flatMap((item, at) => [item, ...itemsIn(other).slice(at, at + 1)]);
       const expected = one.flatMap((item, at) => [item, ...other.slice(at, at + 1)]);
@@ -88,9 +88,9 @@ test.each<[string, (item: Item) => Item]>([
   ["as it was read", (item) => item],
   ["with a form", (item) => EncodedItem.inForm(item, form)],
   ["made of an array", (item) => EncodedItem.inForm(decoded(item), form)],
-])("an item has the values and the bytes of an array with the same changes: %s", (_, itemOf) => {
+])("an item has the values and the bytes of an array with the same changes: %s", async (_, itemOf) => {
   const longer = fc.array(fc.array(plain, { maxLength: 8 }), { minLength: 2, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(longer, edits, (value, changes) => {
       const first = itemsIn(value).map(itemOf);
       const [items, arrays] = [[...first], [...value] as Item[]];

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { CodecError, decode, decodeSeries, DEPTH_MAX, encode, encodeSeries, VALUES_MAX } from "./codec.ts";
 
@@ -36,8 +36,8 @@ function nested(depth: number): Plain {
   return value;
 }
 
-test("a decoded value equals the encoded one, and shares no memory with the bytes", () => {
-  fc.assert(
+test("a decoded value equals the encoded one, and shares no memory with the bytes", async () => {
+  await fc.assert(
     fc.property(plain, (value) => {
       const bytes = encode(value);
       const read = decode(bytes);
@@ -197,7 +197,7 @@ test.each([
   expect(() => decode(Uint8Array.from(bytes))).toThrow(CodecError);
 });
 
-test("any bytes are decoded or rejected, and a decoded value can be encoded again", () => {
+test("any bytes are decoded or rejected, and a decoded value can be encoded again", async () => {
   const bytes = fc.oneof(
     fc.uint8Array({ maxLength: 200 }),
     // Bytes of a valid value with a few changes or a cut end get further than random ones.
@@ -209,7 +209,7 @@ test("any bytes are decoded or rejected, and a decoded value can be encoded agai
         return whole.subarray(0, Math.max(0, whole.length - (cut > 4 ? cut - 4 : 0)));
       }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(bytes, (some) => {
       let value: Plain;
       try {
@@ -224,7 +224,7 @@ test("any bytes are decoded or rejected, and a decoded value can be encoded agai
   );
 });
 
-test("a series is read as it was written, and ends with the value that makes it long enough", () => {
+test("a series is read as it was written, and ends with the value that makes it long enough", async () => {
   const property = fc.property(fc.array(plain, { minLength: 1 }), fc.integer({ min: 5, max: 500 }), (all, enough) => {
     const { bytes, count } = encodeSeries(all, enough, 4);
     expectSame(decodeSeries(bytes, 4, bytes.length, count), all.slice(0, count));
@@ -233,11 +233,11 @@ test("a series is read as it was written, and ends with the value that makes it 
     for (const wrong of [count - 1, count + 1])
       expect(() => decodeSeries(bytes, 4, bytes.length, wrong)).toThrow(CodecError);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test("a series of one value has the bytes of that value", () => {
-  fc.assert(fc.property(plain, (value) => encodeSeries([value], 1).bytes.equals(encode(value))));
+test("a series of one value has the bytes of that value", async () => {
+  await fc.assert(fc.property(plain, (value) => encodeSeries([value], 1).bytes.equals(encode(value))));
 });
 
 test("each value of a series may have as many parts as one alone", () => {

@@ -1,6 +1,6 @@
 /**
  * How much of Node's heap a member can use. V8 only tells a limit that includes the space for new objects. On a large
- * machine that is 48 to 192 MiB, depending on Node's version, however small the user has made the rest.
+ * machine that is up to 192 MiB, however small the user has made the rest.
  */
 
 import { totalmem } from "node:os";
@@ -11,7 +11,7 @@ const MEBIBYTE = 1024 * 1024;
 /** V8 reserves the size of `--max-semi-space-size` so many times. */
 const SEMI_SPACES = 3;
 
-/** So much of the space for new objects counts as heap. Node 24 and later reserve more, which a member does not use. */
+/** So much of the space for new objects counts as heap. Node reserves more, which a member does not use. */
 const YOUNG_BYTES = 48 * MEBIBYTE;
 
 /** The size of the heap from which a member's limits follow. */

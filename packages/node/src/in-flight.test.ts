@@ -1,7 +1,7 @@
 /** Entries that come and go, by number. */
 
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { InFlight } from "./in-flight.ts";
 
@@ -16,10 +16,10 @@ test("is a map with numbers as keys", () => {
   expect([calls.size, calls.all(), calls.has(9)]).toEqual([0, [], false]);
 });
 
-test("agrees with a Map after any changes", () => {
+test("agrees with a Map after any changes", async () => {
   // Numbers that differ only above 32 bits have the same home.
   const number = fc.tuple(fc.nat(40), fc.nat(2)).map(([low, high]) => low + high * 2 ** 32);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(),
       fc.array(fc.tuple(fc.boolean(), number), { size: "max", maxLength: 400 }),

@@ -44,7 +44,7 @@ function newSpaceOf(setup: string, ...flags: readonly string[]): number {
 }
 
 test("the space for new objects does not grow during a start", () => {
-  // To grow is to double. Node 26 also adds single pages for a moment.
+  // To grow is to double. V8 also adds single pages for a moment.
   expect(newSpaceIn("tuneCollector();", "largest / first", [])).toBeLessThan(1.9);
 });
 

@@ -31,7 +31,7 @@ const USUAL_SPACE_GROWTH = 2;
  * - Garbage is collected earlier than when the heap has about four times the size of what is in use.
  * - The main thread collects new objects alone. With V8's helper threads it takes as long, since there is little to do each time,
  *   and on a busy machine it has to wait until each of them has had its turn.
- * - The space for new objects grows no further while the member starts. More than `bin/new-space.cjs` gives it would take memory
+ * - The space for new objects grows no further while the member starts. More would take memory
  *   and the time to get it, but save no work, since most objects of a start stay. `letNewSpaceGrow` ends this.
  */
 export function tuneCollector(): void {

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Queue } from "./queue.ts";
 
-test("a queue behaves like an array with push and shift", () => {
+test("a queue behaves like an array with push and shift", async () => {
   const steps = fc.array(fc.constantFrom("add", "add", "add", "add", "take", "take", "take", "clear"), {
     size: "medium",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const queue = new Queue<object>();
       const array: object[] = [];

@@ -7,19 +7,17 @@ test("compiled code can be stored with the settings that a process has at its st
   // The processes of tests have other settings than a member. V8 computes the tag from them, among others.
   const script = `
     import { cachedDataVersionTag as tag } from "node:v8";
-    import { startCompilingLittle } from "./compiler.ts";
     import { tuneCollector } from "./memory.ts";
     import { withUsualFlags } from "./v8-flags.ts";
     const atStart = tag();
     tuneCollector();
-    const during = await startCompilingLittle(async () => ({ tuned: tag(), usual: withUsualFlags(tag), again: tag() }));
-    console.log(JSON.stringify({ atStart, ...during, usualLater: withUsualFlags(tag) }));`;
+    console.log(JSON.stringify({ atStart, tuned: tag(), usual: withUsualFlags(tag), again: tag() }));`;
   const words = ["--import", "tsx", "--input-type=module", "--eval", script];
   const printed = execFileSync(process.execPath, words, { encoding: "utf8", cwd: import.meta.dirname });
   const { atStart, tuned, ...others } = JSON.parse(printed) as Record<string, number>;
 
   expect(tuned).not.toBe(atStart);
-  expect(others).toEqual({ usual: atStart, again: tuned, usualLater: atStart });
+  expect(others).toEqual({ usual: atStart, again: tuned });
 });
 
 test("a setting with its usual value is not changed", () => {

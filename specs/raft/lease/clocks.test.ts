@@ -1,7 +1,7 @@
 import type { NodeEvent } from "@quorate/checker";
 import { nodeId, raft, raftConfig } from "@quorate/core";
 import type { NodeId, Raft } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { clockObserver } from "./clocks.ts";
 import type { ClockHistory, Clocks } from "./clocks.ts";
@@ -62,9 +62,9 @@ describe("steady clocks", () => {
     expect(areInTime("steady", b, a, b)).toBe(false);
   });
 
-  test("count at most one tick less than another", () => {
+  test("count at most one tick less than another", async () => {
     const counted = (ticks: readonly NodeId[]) => [1, 2, 3].every((count) => leastCount(ticks, count) >= count - 1);
-    fc.assert(fc.property(sequences("steady"), counted));
+    await fc.assert(fc.property(sequences("steady"), counted));
   });
 });
 
@@ -74,9 +74,9 @@ describe("jittery clocks", () => {
     expect(areInTime("jittery", b, a, b)).toBe(false);
   });
 
-  test("count at most two ticks less than another, and sometimes two", () => {
+  test("count at most two ticks less than another, and sometimes two", async () => {
     const counted = (ticks: readonly NodeId[]) => [1, 2, 3].every((count) => leastCount(ticks, count) >= count - 2);
-    fc.assert(fc.property(sequences("jittery"), counted));
+    await fc.assert(fc.property(sequences("jittery"), counted));
     const ticks = [a, c, b, b, a, c];
     expect(areInTime("jittery", ...ticks)).toBe(true);
     expect(leastCount(ticks, 2)).toBe(0);

@@ -81,7 +81,7 @@ async function measure(endpoint: string): Promise<void> {
   process.send?.("ready");
   const longest = await longestWait(once, () => isOver);
   connection.close();
-  process.send?.(longest, () => process.disconnect());
+  process.send?.(longest, () => process.disconnect?.());
 }
 
 if (process.argv[1] === FILE) await measure(process.argv[2] ?? "");

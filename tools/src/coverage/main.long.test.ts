@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 
 function coverage(...words: string[]) {
-  const command = ["--import", "../../use-source-hooks.mjs", "main.ts", ...words];
+  const command = ["main.ts", ...words];
   return spawnSync(process.execPath, command, { cwd: new URL(".", import.meta.url), encoding: "utf8" });
 }
 

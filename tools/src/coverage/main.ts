@@ -1,6 +1,6 @@
 /**
- * `npm run coverage` lists the code of the protocols that no model runs, and of which the checker therefore proves nothing. It needs
- * `use-source-hooks.mjs`, which leaves each token at its place.
+ * `npm run coverage` lists the code of the protocols that no model runs, and of which the checker therefore proves nothing. Node runs
+ * it without tsx, since Node leaves each token at its place.
  */
 
 import { readFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { assertUntilEnough } from "@quorate/checker/src/testing/enough.ts";
 import { checkRegister } from "./linearizability.ts";

@@ -32,7 +32,7 @@ export async function joinCheckerModules(folder: string, manifest: WorkspaceMani
     splitting: true,
     format: "esm",
     platform: "node",
-    target: "node20.19",
+    target: "node26",
     external: ["vitest", ...Object.keys(manifest.dependencies ?? {}).filter((name) => !INCLUDED.includes(name))],
     // commander is in the older format.
     banner: {

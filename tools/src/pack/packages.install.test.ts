@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { freePorts } from "@quorate/node";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { Clone, Project } from "./installed.ts";
 
 const NAMES = ["@quorate/core", "@quorate/checker", "@quorate/node", "@quorate/specs"] as const;
@@ -20,6 +20,31 @@ const consumer = [
   `import { didYouMean } from "@quorate/core/words";`,
   `console.log([${IMPORTS.map((_, at) => `part${at}`).join(", ")}].every((part) => Object.keys(part).length > 0), didYouMean("a", []));`,
 ].join("\n");
+
+/** Runs the conformance suite on a protocol whose steps throw, and prints how each check fails. */
+const suite = (type: string): string => `
+  import { nodeId } from "@quorate/core";
+  import { conformance, type Subject } from "@quorate/core/conformance";
+  import * as fc from "fast-check";
+  const subject: Subject<any> = {
+    protocol: {
+      initial: () => null,
+      start: (_, durable) => ({ state: { durable, volatile: null }, effects: [] }),
+      step: () => { throw new Error("Broken"); },
+    },
+    clusters: fc.constant([{ id: nodeId("a"), config: null }]),
+    requests: () => fc.constant({ type: "go" }),
+    messages: () => fc.constant({ type: "ping" }),
+  };
+  for (const { name, check } of conformance(subject)) {
+    const tell = (how: string, error: unknown) => console.log(how, name + ":", String(error).replaceAll("\\n", " "));
+    try {
+      const result: ${type} = check({ seed: 1, numRuns: name === "reach" ? 3 : 100 });
+      await Promise.resolve(result).catch((error) => tell("rejected", error));
+    } catch (error) {
+      tell("threw", error);
+    }
+  }`;
 
 /** The files that a page refers to. */
 const linksOf = (text: string): readonly string[] =>
@@ -48,6 +73,20 @@ test("publint and attw find no fault in the tarballs", () => {
     expect(types, types.stdout).toMatchObject({ status: 0 });
   }
   project.remove();
+});
+
+test.each([
+  ["4", "void", "threw"],
+  ["5", "Promise<void>", "rejected"],
+])("with fast-check %s, a conformance check returns %s and finds faults", (version, type, failure) => {
+  const core = tarballs.filter((tarball) => basename(tarball).startsWith("quorate-core"));
+  const project = new Project(...core, `fast-check@${version}`, "typescript@7");
+  onTestFinished(() => project.remove());
+  project.write("suite.mts", suite(type));
+  expect(project.run("tsc", "--strict", "--noEmit", "--skipLibCheck", "suite.mts").stdout).toBe("");
+  const { stdout } = project.run("node", "suite.mts");
+  expect(stdout).toMatch(new RegExp(`^${failure} totality: .*seed.*Got error: totality: it throws Error: Broken`, "m"));
+  expect(stdout).toContain(`${failure} reach: Error: 3 runs never show: message ping, output`);
 });
 
 describe.each<readonly [string, () => readonly string[]]>([

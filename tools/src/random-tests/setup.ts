@@ -1,6 +1,5 @@
 /** Loaded before each test file of the repository. */
 
-import "../../use-source-hooks.mjs";
 import { setUpForSearches } from "@quorate/checker/src/workers/v8-settings.ts";
 import { installShrinkLimit } from "./shrink-limit.ts";
 

@@ -1,5 +1,5 @@
 import { performance } from "node:perf_hooks";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { shrinkLimit } from "./shrink-limit.ts";
 
@@ -10,7 +10,7 @@ function counted(holds: (list: number[]) => boolean) {
   const lists = fc.array(fc.integer(), { minLength: 50 });
   const properties = {
     synchronous: fc.property(lists, predicate),
-    asynchronous: fc.asyncProperty(lists, async (list) => predicate(list)),
+    asynchronous: fc.property(lists, async (list) => predicate(list)),
   };
   return { clock, properties, plugins: [shrinkLimit(10, () => clock.runs)] };
 }
@@ -31,10 +31,10 @@ test.for(KINDS)("a %s property that holds has all its runs, also after skipped o
   expect(clock.runs).toBe(105);
 });
 
-test("every test has the limit without asking for it", () => {
+test("every test has the limit without asking for it", async () => {
   const { clock, properties } = counted(() => false);
   const now = vi.spyOn(performance, "now").mockImplementation(() => 2_000 * clock.runs);
   onTestFinished(() => now.mockRestore());
-  expect(fc.check(properties.synchronous, { seed: 7 }).failed).toBe(true);
+  await expect(async () => fc.assert(properties.synchronous, { seed: 7 })).rejects.toThrow("Counterexample");
   expect(clock.runs).toBe(31);
 });

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
-type Outcome = Awaited<ReturnType<fc.IRawProperty<unknown>["run"]>>;
+type Outcome = Awaited<ReturnType<fc.Property<unknown>["run"]>>;
 
 /**
  * Ends the shrinking of a counterexample `limitMs` after the first failure. The test then fails with its seed and the smallest
@@ -15,9 +15,9 @@ export function shrinkLimit(limitMs: number, now: () => number = () => performan
       return outcome;
     };
     return {
-      decorateRun: (run) => (value) => {
+      decorateRun: (run) => (value, context) => {
         if (now() >= end) return new fc.PreconditionFailure(true);
-        const outcome = run(value);
+        const outcome = run(value, context);
         return outcome instanceof Promise ? outcome.then(noted) : noted(outcome);
       },
     };

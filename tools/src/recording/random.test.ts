@@ -3,7 +3,7 @@
 import { checkRecordings, nodeFiles } from "@quorate/checker/recording";
 import { assertUntilEnough } from "@quorate/checker/src/testing/enough.ts";
 import raftRecording from "@quorate/specs/raft/recording.ts";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { nodes, RecordedCluster } from "./cluster.ts";
 import { tear } from "./edit.ts";
@@ -85,7 +85,7 @@ async function perform(cluster: RecordedCluster, { type, at, count }: Action, n:
 test("are accepted", async () => {
   let steps = 0;
   let torn = 0;
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(action, { minLength: 100, maxLength: 400, size: "max" }),
     fc.boolean(),
     async (actions, rotates) => {

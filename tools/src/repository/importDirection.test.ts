@@ -9,7 +9,7 @@ const problemsWith = (files: Readonly<Record<string, string>>): readonly string[
 test.each([
   ["packages/core/src/raft.ts", 'import { readFileSync } from "node:fs";'],
   ["packages/core/src/raft.ts", 'import fs from "fs";'],
-  ["packages/core/src/raft.ts", 'import fc from "fast-check";'],
+  ["packages/core/src/raft.ts", 'import * as fc from "fast-check";'],
   ["packages/core/src/raft.ts", 'import { check } from "@quorate/checker";'],
   ["packages/core/src/raft.ts", 'import type { Check } from "@quorate/checker";'],
   ["packages/core/src/raft.ts", 'import { law } from "./conformance/index.ts";'],
@@ -36,7 +36,8 @@ test("imports in the direction of the arrows are allowed", () => {
   const problems = problemsWith({
     "packages/core/src/raft.ts": 'import { quorum } from "./quorum.ts";',
     "packages/core/src/raft.test.ts": 'import { test } from "vitest"; import { law } from "./conformance/index.ts";',
-    "packages/core/src/conformance/index.ts": 'import fc from "fast-check"; import { quorum } from "../quorum.ts";',
+    "packages/core/src/conformance/index.ts":
+      'import * as fc from "fast-check"; import { quorum } from "../quorum.ts";',
     "packages/checker/src/engine.ts": 'import { raft } from "@quorate/core"; import { cpus } from "node:os";',
     "packages/checker/src/load.ts": "export const load = (file: string): Promise<unknown> => import(file);",
     "specs/raft/spec.ts": 'import { cluster } from "@quorate/checker"; import { raft } from "@quorate/core";',

@@ -143,12 +143,10 @@ export function selectIn(given: string | undefined, word: string): readonly Sele
 /** Reads a spec's manifest; null if it has none. */
 export function readManifest({ manifestFile }: SpecFiles): Manifest | null {
   if (!existsSync(manifestFile)) return null;
-  let text = "";
   try {
-    text = readJsonText(manifestFile);
-    return parseManifest(text);
+    return parseManifest(readJsonText(manifestFile));
   } catch (error) {
-    throw new UserError(EXIT.load, `${manifestFile} can't be used: ${explainManifestError(error, text)}`);
+    throw new UserError(EXIT.load, `${manifestFile} can't be used: ${explainManifestError(error)}`);
   }
 }
 

@@ -79,15 +79,8 @@ export async function importDefault(file: string): Promise<unknown> {
   } catch (error) {
     ignoreAgain(error);
     const reason = await withTsconfig(await loadingReason(error, file));
-    throw new UserError(EXIT.load, `${file} can't be loaded: ${reason}${hintOnFormat(reason)}`);
+    throw new UserError(EXIT.load, `${file} can't be loaded: ${reason}`);
   }
-}
-
-/** See `IN_OLDER_FORMAT` in `bin/hooks.mjs`. */
-function hintOnFormat(reason: string): string {
-  const mayBeCause = /does not provide an export named|"cjs" output format|Cannot find module '@quorate/.test(reason);
-  if (!mayBeCause) return "";
-  return `\n  If your package.json lacks "type": "module", add it: older versions of Node need it for some imports, as through export *.`;
 }
 
 const caught = new Set<unknown>();

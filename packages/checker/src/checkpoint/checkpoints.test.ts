@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { nodeId } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import type { Cluster } from "../cluster/cluster.ts";
 import { Explorer } from "../engine/explorer.ts";
@@ -98,11 +98,9 @@ const fewStates = fc.integer({ min: 8, max: 60 });
 
 test("random models: a search in a new process after every few states finds the same", async () => {
   let compared = 0;
-  const property = fc.property(
-    randomModel,
-    fewStates,
-    ({ subject }, states) => void (agrees(subject(), states) && compared++),
-  );
+  const property = fc.property(randomModel, fewStates, ({ subject }, states) => {
+    if (agrees(subject(), states)) compared++;
+  });
   await assertUntilEnough(property, 100, (samples) => {
     expect(compared).toBeGreaterThan(10 * samples);
   });
@@ -111,11 +109,9 @@ test("random models: a search in a new process after every few states finds the 
 test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", async (order) => {
   let compared = 0;
   const network = { order, duplication: 1, loss: 0 } as const;
-  const property = fc.property(
-    randomCluster(network),
-    fewStates,
-    ({ subject }, states) => void (agrees(subject(), states) && compared++),
-  );
+  const property = fc.property(randomCluster(network), fewStates, ({ subject }, states) => {
+    if (agrees(subject(), states)) compared++;
+  });
   await assertUntilEnough(property, 60, (samples) => {
     expect(compared).toBeGreaterThan(5 * samples);
   });

@@ -13,7 +13,7 @@ type Kind = keyof typeof KINDS;
 const PORTION = 2 ** 30;
 /** The file begins with the length of the record, as a number of so many bytes. */
 const LENGTH_BYTES = 8;
-/** The file ends with the checksum of all before it. Node 22.0 has no faster one. */
+/** The file ends with the checksum of all before it. */
 const CHECKSUM = "sha256";
 
 /** Writes the file whole or not at all: a process that is killed, or a full disk, leaves the old one. */

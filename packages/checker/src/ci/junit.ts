@@ -77,11 +77,9 @@ const ENTITIES: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", 
 
 /** Text for XML. Characters that XML can't contain are replaced. */
 function escaped(text: string): string {
-  return (
-    text
-      .replace(/\p{Surrogate}/gu, "\ufffd")
-      // oxlint-disable-next-line no-control-regex -- these are the ones to replace
-      .replace(/[\0-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]/g, "\ufffd")
-      .replace(/[&<>"]/g, (character) => ENTITIES[character] ?? character)
-  );
+  return text
+    .replace(/\p{Surrogate}/gu, "\ufffd")
+    // oxlint-disable-next-line no-control-regex -- these are the ones to replace
+    .replace(/[\0-\x08\x0b\x0c\x0e-\x1f\ufffe\uffff]/g, "\ufffd")
+    .replace(/[&<>"]/g, (character) => ENTITIES[character] ?? character);
 }

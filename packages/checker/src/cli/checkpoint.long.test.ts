@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { existsSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { Workplace } from "../testing/workplace.ts";
 import { EXIT } from "../exit.ts";
@@ -31,7 +31,7 @@ test.for([
   async ({ kind, ...counts }) => {
     const file = join(workplace.folder, kind);
     const words = ["run", "killed.ts", "--set", `kind=${kind}`, "--json", "--checkpoint", kind];
-    const delays = fc.sample(fc.noBias(fc.nat(DELAY_MILLISECONDS_MAX)), { seed: SEED, numRuns: KILLS });
+    const delays = await fc.sample(fc.noBias(fc.nat(DELAY_MILLISECONDS_MAX)), { seed: SEED, numRuns: KILLS });
     for (const milliseconds of delays) {
       expect(await killAfterSaving(words, file, milliseconds)).toBe("SIGKILL");
       expect(existsSync(file)).toBe(true);

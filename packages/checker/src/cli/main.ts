@@ -304,7 +304,7 @@ process.on("exit", () => (process.exitCode ||= exitCode));
 // A timer or a socket of a spec would keep the process alive for ever.
 setTimeout(() => void flushed().then(() => process.exit()), LINGER_MS).unref();
 
-/** Node 22 and later would exit with 13 and a warning about the command's own code. */
+/** Node would exit with 13 and a warning about the command's own code. */
 function endWaiting(): void {
   reportEarlyEnd("awaits a promise that never settles");
   process.exit();

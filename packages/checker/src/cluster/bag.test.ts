@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BitMatrix } from "../engine/bit-matrix.ts";
 import { duePlaces, PLACES_A_WORD } from "./bag.ts";
 
 const BAG_AT = 2;
 
-test("the due places have the messages that their receivers do not ignore, across any number of words", () => {
+test("the due places have the messages that their receivers do not ignore, across any number of words", async () => {
   const envelope = fc.nat(80);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(envelope, { maxLength: 90 }),
       fc.array(envelope),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Explorer } from "../engine/explorer.ts";
 import type { Limits } from "../engine/limits.ts";
@@ -61,7 +61,7 @@ test("after each slice, a search with the flat loop has found the same as one wi
   });
 });
 
-test("several searches that share the work find the same with it", () => {
+test("several searches that share the work find the same with it", async () => {
   const schedule = { parts: 2, levelsAlone: 2, next: [1, 2, 1, 2, 1, CUT], statesATurn: 50 };
   const property = fc.property(randomGossip, ({ subject }) => {
     const findings = (flatFrom: number) =>
@@ -76,5 +76,5 @@ test("several searches that share the work find the same with it", () => {
       ]);
     expect(findings(0)).toEqual(findings(NEVER));
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });

@@ -2,7 +2,7 @@
 
 import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../run.ts";
 import { assertAgreement } from "../testing/agreement.ts";
@@ -66,10 +66,10 @@ describe.for(["any", "equal"] as const)("with %s phases", (phases) => {
     expect(await verdictsOf(["tick", "alarm"], 2)).toEqual(["holds", "holds"]);
   });
 
-  test("the naive explorer counts as many quiescent states", () => {
+  test("the naive explorer counts as many quiescent states", async () => {
     const config = fc.record({ tick: fc.subarray([...TIMERS]), alarm: fc.subarray([...TIMERS]) });
     const lengths = fc.record({ tick: fc.integer({ min: 1, max: 2 }), alarm: fc.integer({ min: 1, max: 3 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(config, config, lengths, (ann, ben, timers) => {
         const options = { synchrony: { timers, since: "start", phases }, quiescent: { counted: () => true } } as const;
         expect(assertAgreement(twoNodes(ann, ben, options), {}).violated).toBeNull();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Walk } from "../explore/walk.ts";
 import { model, value } from "../model/model.ts";
@@ -105,7 +105,7 @@ describe("a prefix", () => {
     expect(properties).toMatchObject([{ verdict: "violated", trace: [{ action: null }] }]);
   });
 
-  test("leads the naive explorer to the same states, in random clusters", () => {
+  test("leads the naive explorer to the same states, in random clusters", async () => {
     const networks = fc.record({
       order: fc.constantFrom("none", "fifo"),
       duplication: fc.constantFrom(0, "unlimited" as const),
@@ -119,7 +119,7 @@ describe("a prefix", () => {
       expect(initialStates(longer).map(({ network, history }) => ({ network, history }))).toEqual(naive);
       assertAgreement(claimByClaim(longer).unclaimed, { depthMax: 2 });
     });
-    fc.assert(agree, { numRuns: 100 });
+    await fc.assert(agree, { numRuns: 100 });
   });
 });
 

@@ -2,7 +2,7 @@
 
 import { nodeId } from "@quorate/core";
 import type { NodeId, Protocol, Signature, Step } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { assertAgreement, claimByClaim, engineFindings, naiveFindings } from "../testing/agreement.ts";
 import { assertUntilEnough } from "../testing/enough.ts";

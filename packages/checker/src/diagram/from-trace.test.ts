@@ -1,5 +1,5 @@
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Cluster, Network } from "../cluster/cluster.ts";
 import type { StateDescription } from "../engine/system.ts";

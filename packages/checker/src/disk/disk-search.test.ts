@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import type { Cluster } from "../cluster/cluster.ts";
 import { Explorer } from "../engine/explorer.ts";
@@ -46,11 +46,9 @@ const fewStates = fc.integer({ min: 1, max: 30 });
 
 test("random models: a search on the disk finds the same as one in memory", async () => {
   let compared = 0;
-  const property = fc.property(
-    randomModel,
-    fewStates,
-    ({ subject }, states) => void (agrees(subject(), states) && compared++),
-  );
+  const property = fc.property(randomModel, fewStates, ({ subject }, states) => {
+    if (agrees(subject(), states)) compared++;
+  });
   await assertUntilEnough(property, 150, (samples) => {
     expect(compared).toBeGreaterThan(5 * samples);
   });
@@ -59,11 +57,9 @@ test("random models: a search on the disk finds the same as one in memory", asyn
 test.each(["none", "fifo"] as const)("the same for random clusters, order: %s", async (order) => {
   let compared = 0;
   const network = { order, duplication: 0, loss: 1 } as const;
-  const property = fc.property(
-    randomCluster(network),
-    fewStates,
-    ({ subject }, states) => void (agrees(subject(), states) && compared++),
-  );
+  const property = fc.property(randomCluster(network), fewStates, ({ subject }, states) => {
+    if (agrees(subject(), states)) compared++;
+  });
   await assertUntilEnough(property, 80, (samples) => {
     expect(compared).toBeGreaterThan(2 * samples);
   });

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { SortedFile } from "./sorted-file.ts";
 
@@ -12,8 +12,8 @@ const word = fc.oneof(fc.nat(3), fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 
 const batch = fc.uniqueArray(fc.tuple(word, word), { selector: String, maxLength: 40 });
 const bigintOf = ([lo, hi]: readonly [number, number]): bigint => (BigInt(hi >>> 0) << 32n) + BigInt(lo >>> 0);
 
-test("finds what was there, like a set of bigints, and the smallest gap", () => {
-  fc.assert(
+test("finds what was there, like a set of bigints, and the smallest gap", async () => {
+  await fc.assert(
     fc.property(fc.array(batch, { maxLength: 6 }), (batches) => {
       const file = new SortedFile(join(folder, "known"));
       const model = new Set<bigint>();

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BitMatrix } from "./bit-matrix.ts";
 
 const pairs = fc.array(fc.tuple(fc.nat(600), fc.nat(900)), { maxLength: 60 });
 
-test("a pair is in the matrix if and only if it was added, also after the matrix has grown", () => {
-  fc.assert(
+test("a pair is in the matrix if and only if it was added, also after the matrix has grown", async () => {
+  await fc.assert(
     fc.property(pairs, pairs, (added, asked) => {
       const matrix = new BitMatrix();
       for (const [row, column] of added) matrix.add(row, column);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Candidates } from "./candidates.ts";
 import { Frontier } from "./frontier.ts";
@@ -6,9 +6,9 @@ import { NO_NOTES } from "./notes.ts";
 import { emptyCursor } from "./system.ts";
 import { VisitedSet } from "./visited-set.ts";
 
-test("of candidates that are looked up together, those that are new stay in the frontier, each once", () => {
+test("of candidates that are looked up together, those that are new stay in the frontier, each once", async () => {
   const fingerprint = fc.nat(20);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fingerprint), fc.array(fingerprint, { maxLength: 60 }), (known, last) => {
       const visited = new VisitedSet();
       for (const lo of known) visited.add(lo, ~lo);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { DividedSet } from "./divided-set.ts";
 import { VisitedSet } from "./visited-set.ts";
@@ -11,8 +11,8 @@ const exchanges = fc.array(fc.array(fc.array(fingerprint, { maxLength: 8 }), { m
   maxLength: 5,
 });
 
-test("searches that divide the work keep the states that one search would find first, in its order", () => {
-  fc.assert(
+test("searches that divide the work keep the states that one search would find first, in its order", async () => {
+  await fc.assert(
     fc.property(exchanges, fc.integer({ min: 1, max: 4 }), (exchanges, parts) => {
       const before = new VisitedSet();
       before.add(0, 0);

@@ -1,6 +1,6 @@
 /** Searches that share the work find the same as one search, in whatever order their steps happen. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Cluster, Network } from "../cluster/cluster.ts";
 import type { Model } from "../model/model.ts";
@@ -82,8 +82,8 @@ describe("several searches of random clusters", () => {
       for (const one of [unclaimed, ...claims]) if (assertSame(one, depthMax, schedule)) divided++;
     });
 
-  test.each(networks)("with order $order, duplication $duplication, loss $loss", (network) => {
-    fc.assert(agreeWith(network), { numRuns: RUNS });
+  test.each(networks)("with order $order, duplication $duplication, loss $loss", async (network) => {
+    await fc.assert(agreeWith(network), { numRuns: RUNS });
   });
 
   afterAll(async () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Cluster, Network } from "../cluster/cluster.ts";
 import { forgedMessages } from "../cluster/forged-messages.ts";
@@ -48,8 +48,8 @@ describe("fingerprints depend on content alone", () => {
     { order: "none" },
     { order: "none", duplication: "unlimited" },
     { order: "fifo", loss: 1 },
-  ])("not on the order of nodes and clients, or on the run: %o", (network) => {
-    fc.assert(
+  ])("not on the order of nodes and clients, or on the run: %o", async (network) => {
+    await fc.assert(
       fc.property(randomCluster({ order: "none", duplication: 0, loss: 0, ...network }), ({ subject }) => {
         const { plain, turned } = reversed(subject());
         const fingerprints = String(fingerprintsOf(plain));
@@ -59,8 +59,8 @@ describe("fingerprints depend on content alone", () => {
     );
   });
 
-  test("not on the order of a model's actions", () => {
-    fc.assert(
+  test("not on the order of a model's actions", async () => {
+    await fc.assert(
       fc.property(randomModel, ({ subject }) => {
         const one = subject();
         const actions = Object.fromEntries(Object.entries(one.actions).reverse());

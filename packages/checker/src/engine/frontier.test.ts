@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { ChunkFiles } from "../disk/chunk-files.ts";
 import { emptyCursor } from "./system.ts";
@@ -31,9 +31,9 @@ function push(frontier: Frontier, words: Int32Array, length: number, lo: number,
   frontier.push(length, lo, hi, { asleep: lo ^ hi, needsComparison: lo, asleepOptions: ~hi, histories: hi });
 }
 
-test("is first in, first out, across chunks in memory and in files, and with records longer than a chunk", () => {
+test("is first in, first out, across chunks in memory and in files, and with records longer than a chunk", async () => {
   const words = new Int32Array(2 ** 19);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 60, size: "max" }), (operations) => {
       const frontier = new Frontier();
       let files: ChunkFiles | null = null;
@@ -76,9 +76,9 @@ test("is first in, first out, across chunks in memory and in files, and with rec
   );
 });
 
-test("states that are taken out leave the others in their order", () => {
+test("states that are taken out leave the others in their order", async () => {
   const state = fc.record({ length: fc.nat(5), lo: lane, hi: lane, stays: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(state), fc.boolean(), (states, isSaved) => {
       const written = new Frontier();
       written.reserve(2_000);

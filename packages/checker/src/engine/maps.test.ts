@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { IdMap } from "./id-map.ts";
 import { ABSENT, PairMap } from "./pair-map.ts";
@@ -12,8 +12,8 @@ describe.each([
   ["PairMap", () => new PairMap(4)],
   ["RowMap", () => new RowMap()],
 ] as const)("%s", (_, make) => {
-  test("answers as a Map does", () => {
-    fc.assert(
+  test("answers as a Map does", async () => {
+    await fc.assert(
       fc.property(pairs, (list) => {
         const map = make();
         const model = new Map<string, number>();
@@ -43,8 +43,8 @@ describe.each([
   });
 });
 
-test("IdMap behaves like a Map, and values can be replaced", () => {
-  fc.assert(
+test("IdMap behaves like a Map, and values can be replaced", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(id, fc.nat(1000)), { maxLength: 100 }), (list) => {
       const map = new IdMap();
       const model = new Map<number, number>();

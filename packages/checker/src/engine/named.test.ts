@@ -4,7 +4,9 @@ import { functionOf, model, setOf, value } from "../model/model.ts";
 import { run } from "../run.ts";
 import { countingCluster } from "../testing/counting.ts";
 
-const shown = (part: unknown): string => inspect(part, { depth: null, breakLength: Infinity, compact: true });
+/** Without the `Proxy(...)` that Node writes around some proxies. */
+const shown = (part: unknown): string =>
+  inspect(part, { depth: null, breakLength: Infinity, compact: true }).replaceAll(/Proxy\(|(?<=[\]}])\)/g, "");
 
 test("console.log shows the values of a model's state", async () => {
   const texts = new Set<string>();

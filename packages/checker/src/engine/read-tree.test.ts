@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ABSENT } from "./pair-map.ts";
 import { OrderError, ReadTree } from "./read-tree.ts";
@@ -30,9 +30,9 @@ test("a tree finds its own reads, also if other trees ask for them too", () => {
   expect([one.find(), other.find()]).toEqual([3, ABSENT]);
 });
 
-test("a tree finds all that was added and nothing else, while its nodes grow and move", () => {
+test("a tree finds all that was added and nothing else, while its nodes grow and move", async () => {
   const keys = fc.tuple(fc.nat(20), fc.nat(5), fc.nat(5));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(keys, { maxLength: 200, size: "max" }), (states) => {
       const words = new Int32Array(4);
       // Each has a cursor of its own.

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ABSENT } from "./pair-map.ts";
 import { Selection } from "./selection.ts";
@@ -11,9 +11,9 @@ const stateWith = (bag: readonly number[]) => ({
   length: 2 + bag.length,
 });
 
-test("a selection has the elements that satisfy the predicate, also repeated ones and more than there are bits for", () => {
+test("a selection has the elements that satisfy the predicate, also repeated ones and more than there are bits for", async () => {
   const bag = fc.array(fc.nat(69), { maxLength: 6 }).map((elements) => elements.sort((a, b) => a - b));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(bag, { maxLength: 200, size: "max" }), fc.integer({ min: 2, max: 9 }), (bags, every) => {
       const tuples = new Tuples();
       const selection = new Selection(tuples);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { scrambled } from "../values/hash.ts";
 import { smallestGapIn } from "./smallest-gap.ts";
@@ -13,8 +13,8 @@ const highHalves = fc.oneof(
   fc.integer({ min: 4060, max: 4100 }).map((slot) => Math.ceil((slot * 2 ** 32) / 16_000) - 1),
 );
 
-test("the closest two fingerprints are found after two close ones, however many were added between them", () => {
-  fc.assert(
+test("the closest two fingerprints are found after two close ones, however many were added between them", async () => {
+  await fc.assert(
     fc.property(highHalves, fc.boolean(), fc.boolean(), fc.nat(OTHERS), (hi, isCarried, isFalling, between) => {
       const set = new VisitedSet(16_000);
       set.add(0, 1);

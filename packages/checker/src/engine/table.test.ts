@@ -1,5 +1,5 @@
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { randomPlain, reversedCopy } from "../testing/random-plain.ts";
 import { encode } from "../values/encode.ts";
@@ -22,8 +22,8 @@ class ForgetfulHasher extends Hasher {
 test.each([
   ["", new Hasher()],
   [", even where hashes collide", new ForgetfulHasher()],
-])("equal values have one id, counted from 0, and different ones have different ids%s", (_, hasher) => {
-  fc.assert(
+])("equal values have one id, counted from 0, and different ones have different ids%s", async (_, hasher) => {
+  await fc.assert(
     fc.property(fc.array(randomPlain, { maxLength: 150 }), (values) => {
       const table = new Table<Plain>("place", hasher);
       const ids = new Map<string, number>();
@@ -61,8 +61,8 @@ test("an unknown id is rejected", () => {
   expect(() => new Table("place", new Hasher()).encoding(0)).toThrow("place has no value 0.");
 });
 
-test("tuples are equal if and only if their items are", () => {
-  fc.assert(
+test("tuples are equal if and only if their items are", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.array(fc.nat(3), { maxLength: 5 }), { maxLength: 30 }), (lists) => {
       const tuples = new Tuples();
       const ids = new Map<string, number>([["", EMPTY_TUPLE]]);

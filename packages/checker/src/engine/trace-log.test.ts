@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SUCCESSORS_MAX, TraceLog } from "./trace-log.ts";
 
-test("the path of every state is its parent's path and its own ordinal", () => {
+test("the path of every state is its parent's path and its own ordinal", async () => {
   const step = fc.record({ parent: fc.nat(), ordinal: fc.nat(SUCCESSORS_MAX - 1) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 1, maxLength: 50 }), (steps) => {
       const log = new TraceLog();
       const paths: number[][] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { VisitedSet } from "./visited-set.ts";
 
@@ -22,8 +22,8 @@ function filled(list: readonly Lanes[], capacity: number): VisitedSet {
   return set;
 }
 
-test("contains what was added, like a set of bigints", () => {
-  fc.assert(
+test("contains what was added, like a set of bigints", async () => {
+  await fc.assert(
     fc.property(fingerprints, fc.integer({ min: 2, max: 64 }), (list, capacity) => {
       const set = new VisitedSet(capacity);
       const model = new Set<bigint>();
@@ -40,8 +40,8 @@ test("contains what was added, like a set of bigints", () => {
   );
 });
 
-test("finds the same smallest gap as sorting, and does not change", () => {
-  fc.assert(
+test("finds the same smallest gap as sorting, and does not change", async () => {
+  await fc.assert(
     fc.property(fingerprints, fc.integer({ min: 2, max: 64 }), (list, capacity) => {
       const set = filled(list, capacity);
       const sorted = [...new Set(list.map(bigintOf))].sort((a, b) => (a < b ? -1 : 1));
@@ -53,8 +53,8 @@ test("finds the same smallest gap as sorting, and does not change", () => {
   );
 });
 
-test("with reserved space, it is the same set, and does not grow before it is full", () => {
-  fc.assert(
+test("with reserved space, it is the same set, and does not grow before it is full", async () => {
+  await fc.assert(
     fc.property(fingerprints, fc.integer({ min: 0, max: 30_000 }), (list, room) => {
       const [plain, reserved] = [filled(list.slice(0, 20), 64), filled(list.slice(0, 20), 64)];
       reserved.reserve(room);

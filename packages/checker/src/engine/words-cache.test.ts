@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Cursor } from "./frontier.ts";
 import { WordsCache } from "./words-cache.ts";
@@ -10,8 +10,8 @@ function cursorOver(words: readonly number[]): Cursor {
   return { words: Int32Array.from([99, ...words]), at: 1, length: words.length };
 }
 
-test("contains the last state added, and no state that was not added", () => {
-  fc.assert(
+test("contains the last state added, and no state that was not added", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(40), fc.nat(40), fc.nat(40), fc.nat(40)), { maxLength: 200 }), (states) => {
       const cache = new WordsCache([0, 2, 3]);
       const added = new Set<string>();

@@ -22,7 +22,7 @@ const session = {
   status,
   listen: () => {
     listeners++;
-    return () => void listeners--;
+    return () => listeners--;
   },
   place: ({ steps }: { readonly steps: readonly string[] }) =>
     steps.includes("wrong") ? Promise.reject(new Error("No such state.")) : Promise.resolve(place),

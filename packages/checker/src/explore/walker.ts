@@ -33,7 +33,7 @@ export class Walker {
     this.title = title;
     this.about = about;
     this.files = files;
-    thread.on("error", (error) => (this.#end ??= error));
+    thread.on("error", (error: Error) => (this.#end ??= error));
     thread.on("exit", () => (this.#end ??= new Error("The thread that computes states has ended.")));
   }
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Network } from "../cluster/cluster.ts";
 import { runSpec } from "../run-spec.ts";
@@ -24,7 +24,7 @@ const DEPTH_MAX = 5;
 
 test("what a quick search clears in random clusters does not break in the usual one", async () => {
   let smaller = 0;
-  const agree = fc.asyncProperty(clusters, async ({ subject }) => {
+  const agree = fc.property(clusters, async ({ subject }) => {
     for (const { options, ...claim } of claimByClaim(subject()).claims) {
       const built = spec({ about: "Random.", build: () => ({ ...claim, options: { ...options, sometimes: {} } }) });
       const counts: number[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
@@ -9,7 +9,7 @@ const STATES_MAX = 50;
 
 test("the engine and the naive explorer judge runs of random models alike", async () => {
   const sample = new RunsSample();
-  const property = fc.asyncProperty(randomModel, runsTable, async ({ subject }, table) => {
+  const property = fc.property(randomModel, runsTable, async ({ subject }, table) => {
     await sample.compare(withRuns(subject(), table), STATES_MAX);
   });
   await assertUntilEnough(property, 200, (samples) => {
@@ -22,7 +22,7 @@ test("the engine and the naive explorer judge runs of random models alike", asyn
 
 test("the engine and the naive explorer judge runs of random clusters alike", async () => {
   const sample = new RunsSample();
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc
       .record({
         order: fc.constantFrom("none" as const, "fifo" as const),
@@ -44,7 +44,7 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
 
 test("they do so too if the cluster is synchronous", async () => {
   const sample = new RunsSample();
-  const property = fc.asyncProperty(
+  const property = fc.property(
     randomCluster({ order: "fifo", loss: 0, duplication: 0 }).filter(({ subject }) => "synchrony" in subject().options),
     runsTable,
     async ({ subject }, table) => {

@@ -3,7 +3,7 @@
  * a system that infers nothing: its clock ticks.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { forgedMessages } from "../cluster/forged-messages.ts";
 import type { NaiveSystem, NaiveTransition } from "../naive/explore.ts";
@@ -144,7 +144,7 @@ test.each(["weak", "strong"] as const)(
   async (timeout) => {
     const isStrong = timeout === "strong";
     const verdicts: boolean[] = [];
-    const property = fc.asyncProperty(cases, async ({ bob, cyn, fault, mustRestart }) => {
+    const property = fc.property(cases, async ({ bob, cyn, fault, mustRestart }) => {
       const isLiar = fault === "liar";
       const mayCrash = isLiar ? [] : fault;
       const scripts: Scripts = { bob, cyn, ...(isLiar ? { ada: { start: [send("bob", "m")] } } : {}) };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Cluster, Network } from "../cluster/cluster.ts";
 import { assertAgreement, claimByClaim, engineFindings, naiveFindings, Sample } from "../testing/agreement.ts";
@@ -38,9 +38,12 @@ describe("the engine and the naive explorer find the same in random clusters", (
   const agreeWith = (...some: Network[]) =>
     fc.property(fc.constantFrom(...some).chain(randomCluster), ({ subject }) => compare(subject(), sample));
 
-  test.each(networks)("with order $order, duplication $duplication, loss $loss, consumes $consumes", (network) => {
-    fc.assert(agreeWith(network), { numRuns: RUNS });
-  });
+  test.each(networks)(
+    "with order $order, duplication $duplication, loss $loss, consumes $consumes",
+    async (network) => {
+      await fc.assert(agreeWith(network), { numRuns: RUNS });
+    },
+  );
 
   afterAll(async () => {
     // Skipped if only one of the tests above was run.

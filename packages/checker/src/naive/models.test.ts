@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { model, value } from "../model/model.ts";
 import { assertAgreement, Sample } from "../testing/agreement.ts";

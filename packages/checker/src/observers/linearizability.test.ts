@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Plain } from "@quorate/core";
 import { assertUntilEnough } from "../testing/enough.ts";

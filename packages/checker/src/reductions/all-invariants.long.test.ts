@@ -3,7 +3,7 @@
  * it is shown. If the reduced search shows it all that the full one does, no invariant over these values can be missed.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ClusterState } from "../cluster/cluster.ts";
 import { Explorer } from "../engine/explorer.ts";

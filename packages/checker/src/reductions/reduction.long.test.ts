@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Plain, Signature } from "@quorate/core";
 import type { ClusterState, Network } from "../cluster/cluster.ts";
@@ -30,14 +30,14 @@ describe("a reduced search of random clusters has the verdicts and the shortest 
       }
     });
 
-  test.each(networks)("with duplication $duplication, loss $loss", (network) => {
-    fc.assert(agreeWith(network), { numRuns: RUNS });
+  test.each(networks)("with duplication $duplication, loss $loss", async (network) => {
+    await fc.assert(agreeWith(network), { numRuns: RUNS });
   });
 
-  test("where local states may count as one", () => {
+  test("where local states may count as one", async () => {
     const compared: Comparison[] = [];
     const plain = randomCluster({ order: "none", duplication: 0, loss: 0 });
-    fc.assert(
+    await fc.assert(
       fc.property(plain, fc.nat({ max: 2 }), ({ subject }, n) => {
         const { kind, options } = claimByClaim(subject()).unclaimed;
         // A constraint or a property that reads nodes could tell them apart, and so could names.

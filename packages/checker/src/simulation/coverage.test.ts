@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { StateDescription } from "../engine/system.ts";
 import { model, value } from "../model/model.ts";

@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { divideSeeds } from "./seeds.ts";
 
-test("the parts have the seeds of one simulation, each once, and about as many", () => {
-  fc.assert(
+test("the parts have the seeds of one simulation, each once, and about as many", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 9 }), fc.nat(), fc.nat(50), (parts, seed, more) => {
       const ranges = divideSeeds(parts, seed, parts + more);
       const seeds = ranges.flatMap(({ first, size }) => Array.from({ length: size }, (_, at) => first + at));

@@ -1,6 +1,6 @@
 import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
 import type { Cluster } from "../cluster/cluster.ts";
@@ -70,7 +70,7 @@ async function compare(subject: Cluster | Model): Promise<string | null> {
 
 test("random models: what runs find broken is broken, and their traces can be replayed", async () => {
   const kinds: (string | null)[] = [];
-  const property = fc.asyncProperty(randomModel, async ({ subject }) => void kinds.push(await compare(subject())));
+  const property = fc.property(randomModel, async ({ subject }) => void kinds.push(await compare(subject())));
   await assertUntilEnough(property, 400, (samples) => {
     for (const kind of ["always", "step", "quiescent", "deadlock", null])
       expect(kinds.filter((its) => its === kind).length, String(kind)).toBeGreaterThanOrEqual(samples);
@@ -80,7 +80,7 @@ test("random models: what runs find broken is broken, and their traces can be re
 test("the same for random clusters", async () => {
   const kinds: (string | null)[] = [];
   const network = { order: "none", duplication: 1, loss: 1 } as const;
-  const property = fc.asyncProperty(
+  const property = fc.property(
     randomCluster(network),
     async ({ subject }) => void kinds.push(await compare(subject())),
   );

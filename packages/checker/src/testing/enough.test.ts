@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { assertMoreUntilEnough, assertUntilEnough } from "./enough.ts";
 
 /** Counts its cases, and fails for the case with the number `failing` only. */
 function counting(failing = Infinity) {
   const seen = { cases: 0 };
-  return { seen, property: fc.asyncProperty(fc.noShrink(fc.nat()), () => Promise.resolve(++seen.cases !== failing)) };
+  return { seen, property: fc.property(fc.noShrink(fc.nat()), () => Promise.resolve(++seen.cases !== failing)) };
 }
 
 test.each([

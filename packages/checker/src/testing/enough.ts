@@ -4,7 +4,7 @@
  */
 
 import { randomInt } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Enough to outweigh one poor sample, if a count is usually well above its limit. */
 const MORE_SAMPLES_MAX = 4;
@@ -17,7 +17,7 @@ type ExpectEnough = (samples: number) => void;
 
 /** Tests `property` with `numRuns` random cases, and then does what {@link assertMoreUntilEnough} does. */
 export async function assertUntilEnough<T>(
-  property: fc.IRawProperty<T>,
+  property: fc.Property<T>,
   numRuns: number,
   expectEnough: ExpectEnough,
 ): Promise<void> {
@@ -31,7 +31,7 @@ export async function assertUntilEnough<T>(
  * @throws Error for a counterexample, or with the seeds if the cases are still not enough
  */
 export async function assertMoreUntilEnough<T>(
-  property: fc.IRawProperty<T>,
+  property: fc.Property<T>,
   numRuns: number,
   expectEnough: ExpectEnough,
 ): Promise<void> {

@@ -1,6 +1,6 @@
 /** Random clusters in which most events do nothing, so that there is much to reduce, and few ways lead to each state. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Effect } from "@quorate/core";
 import type { NodeEvent } from "../cluster/cluster.ts";
 import { lateClient, nameOf } from "./automaton.ts";

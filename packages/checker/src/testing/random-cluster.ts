@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type {
   Budget,
   Client,

@@ -1,7 +1,7 @@
 /** Random clusters in which most steps are deliveries, and most states are new: those that a flat loop is for. */
 
 import { nodeId } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Cluster, ClusterState, NodeEvent } from "../cluster/cluster.ts";
 import { model, value } from "../model/model.ts";
 import { automata } from "./automaton.ts";

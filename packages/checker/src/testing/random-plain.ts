@@ -1,7 +1,7 @@
 /** Random plain values, and pairs that are equal or differ in one small thing. */
 
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { isList } from "@quorate/core/plain";
 
 const text: fc.Arbitrary<string> = fc.oneof(

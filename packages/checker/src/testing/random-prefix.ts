@@ -1,7 +1,7 @@
 /** Random prefixes for random clusters. */
 
 import type { Signature } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { liarsOf } from "../cluster/cluster.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import type { PrefixStep } from "../cluster/prefix.ts";

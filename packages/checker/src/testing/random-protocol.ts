@@ -1,7 +1,7 @@
 /** Random protocols: interpreted tables of rules over small integers. They use everything that a protocol may do. */
 
 import type { Effect, Input, NodeId, Protocol, State, Step } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 type Register = { readonly n: number };
 type Ping = { readonly type: "a" | "b" | "c"; readonly n: number };

@@ -1,6 +1,6 @@
 /** Random abstract models, of a number and a set. Each allows some kinds of steps, so that many refinements hold for a while. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { functionOf, model, setOf, value } from "../model/model.ts";
 import type { Refinement } from "../refinement/refinement.ts";
 

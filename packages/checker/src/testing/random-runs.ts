@@ -1,6 +1,6 @@
 /** Random properties of whole runs, for random clusters and models. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Cluster, Fairness } from "../cluster/cluster.ts";
 import type { Strength } from "../liveness/tasks.ts";
 import type { Model } from "../model/model.ts";

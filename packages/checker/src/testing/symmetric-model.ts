@@ -1,6 +1,6 @@
 /** Random models whose two keys are interchangeable: the same tables, but every term reads the keys in the same way. */
 
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import type { Model } from "../model/model.ts";
 import { modelOf, randomModel } from "./random-model.ts";
 import type { Assignment, ModelTable, Term } from "./random-model.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { randomPlain } from "../testing/random-plain.ts";
 import { isEqual } from "../values/equal.ts";
@@ -10,8 +10,8 @@ const message = (n: number): { from: string; to: string; message: { type: string
   message: { type: "ping", n },
 });
 
-test("there are none if and only if the values are equal", () => {
-  fc.assert(
+test("there are none if and only if the values are equal", async () => {
+  await fc.assert(
     fc.property(randomPlain, randomPlain, (before, after) => {
       return (
         differences(before, before).length === 0 && (differences(before, after).length === 0) === isEqual(before, after)

@@ -1,5 +1,5 @@
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { randomPlain } from "../testing/random-plain.ts";
 import { isEqual } from "../values/equal.ts";
@@ -50,8 +50,8 @@ test("a trace has the format's fields, and everything needed to replay it", () =
   });
 });
 
-test("a written trace is read back unchanged", () => {
-  fc.assert(
+test("a written trace is read back unchanged", async () => {
+  await fc.assert(
     fc.property(randomPlain, randomPlain, (before: Plain, after: Plain) => {
       const trace: Trace = [
         { action: null, state: { it: before } },

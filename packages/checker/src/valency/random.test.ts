@@ -1,6 +1,6 @@
 /** Random machines, judged by the paper's definitions without regard to time. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
@@ -68,7 +68,7 @@ function expected(machine: Machine): string {
 
 test("the engine judges random machines by the paper's definitions", async () => {
   const seen = new Map<string, number>();
-  const property = fc.asyncProperty(machine, async (machine) => {
+  const property = fc.property(machine, async (machine) => {
     const { properties } = await run(modelOf(machine));
     const result = properties.find(({ kind }) => kind === "valency");
     const valency = result?.valency;

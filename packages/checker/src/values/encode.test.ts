@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { nearMiss, randomPlain, reversedCopy } from "../testing/random-plain.ts";
 import { encode, NotPlainError } from "./encode.ts";
@@ -31,13 +31,15 @@ describe("the canonical encoding", () => {
     expect(encode(value)).toBe(encoding);
   });
 
-  test("is the same for values that differ only in the order of fields", () => {
-    fc.assert(fc.property(randomPlain, (value) => encode(value) === encode(reversedCopy(value))));
+  test("is the same for values that differ only in the order of fields", async () => {
+    await fc.assert(fc.property(randomPlain, (value) => encode(value) === encode(reversedCopy(value))));
   });
 
-  test("differs for values that differ in one small thing", () => {
+  test("differs for values that differ in one small thing", async () => {
     const choices = fc.array(fc.nat(3), { maxLength: 4 });
-    fc.assert(fc.property(randomPlain, choices, (value, path) => encode(value) !== encode(nearMiss(value, path))));
+    await fc.assert(
+      fc.property(randomPlain, choices, (value, path) => encode(value) !== encode(nearMiss(value, path))),
+    );
   });
 });
 

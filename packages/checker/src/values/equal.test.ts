@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { nearMiss, randomPlain, reversedCopy } from "../testing/random-plain.ts";
 import { encode } from "./encode.ts";
 import { isEqual } from "./equal.ts";
 
-test("plain values are equal if and only if their encodings are", () => {
+test("plain values are equal if and only if their encodings are", async () => {
   const agrees = (a: unknown, b: unknown): boolean => isEqual(a, b) === (encode(a) === encode(b));
   const choices = fc.array(fc.nat(3), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(randomPlain, randomPlain, choices, (a, b, path) => {
       const miss = nearMiss(a, path);
       return agrees(a, b) && agrees(a, reversedCopy(a)) && agrees(a, miss) && agrees(miss, a);

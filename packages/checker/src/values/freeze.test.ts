@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { randomPlain } from "../testing/random-plain.ts";
 import { copyOf } from "./copy.ts";
@@ -11,8 +11,8 @@ const isFrozen = (value: unknown): boolean =>
   value instanceof Uint8Array ||
   (Object.isFrozen(value) && Object.values(value).every(isFrozen));
 
-test("a value is deeply frozen whatever the earlier one was, also an equal one", () => {
-  fc.assert(
+test("a value is deeply frozen whatever the earlier one was, also an equal one", async () => {
+  await fc.assert(
     fc.property(randomPlain, randomPlain, (one, other) => {
       const earlier = deepFreeze({ same: one, equal: one, changed: one, list: [one, one] });
       const value = { same: one, equal: copyOf(one), changed: other, list: [one, copyOf(one), copyOf(other)] };
@@ -30,8 +30,8 @@ test("parts that the earlier value has at the same place are not read", () => {
   expect(ownKeys).not.toHaveBeenCalled();
 });
 
-test("everything except byte strings is deeply frozen, and nothing is changed", () => {
-  fc.assert(
+test("everything except byte strings is deeply frozen, and nothing is changed", async () => {
+  await fc.assert(
     fc.property(randomPlain, (value) => {
       const before = encode(value);
       return deepFreeze(value) === value && isFrozen(value) && encode(value) === before;

@@ -1,5 +1,5 @@
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { nearMiss, randomPlain, reversedCopy } from "../testing/random-plain.ts";
 import { encode } from "./encode.ts";
@@ -10,18 +10,18 @@ function hashOf(value: unknown, hasher = new Hasher()): { readonly lo: number; r
 }
 
 describe("a hash", () => {
-  test("is the same for values that differ only in the order of fields, whatever was hashed before", () => {
+  test("is the same for values that differ only in the order of fields, whatever was hashed before", async () => {
     const hasher = new Hasher();
-    fc.assert(
+    await fc.assert(
       fc.property(randomPlain, (value) => {
         expect(hashOf(reversedCopy(value), hasher)).toEqual(hashOf(value));
       }),
     );
   });
 
-  test("differs in both halves for values that differ in one small thing, and for each seed", () => {
+  test("differs in both halves for values that differ in one small thing, and for each seed", async () => {
     const choices = fc.array(fc.nat(3), { maxLength: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(randomPlain, choices, (value, path) => {
         const hashes = [hashOf(value), hashOf(nearMiss(value, path)), hashOf(value, new Hasher(1))];
         for (const lane of ["lo", "hi"] as const) expect(new Set(hashes.map((hash) => hash?.[lane])).size).toBe(3);

@@ -57,7 +57,9 @@ const { TestRunner }: { readonly TestRunner?: typeof vitest.TestRunner } = vites
 let hooksOf: HooksOf | undefined = TestRunner?.getSuiteHooks;
 // Before vitest 4.1 they were elsewhere. That module is there when the first test begins.
 if (hooksOf === undefined) {
-  void import("vitest/suite").then(({ getHooks }) => {
+  // Not a literal, which vite would look for also in versions that lack it.
+  const former = "vitest/suite";
+  void import(/* @vite-ignore */ former).then(({ getHooks }: { readonly getHooks: HooksOf }) => {
     hooksOf = getHooks;
   });
 }

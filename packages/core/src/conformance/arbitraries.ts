@@ -1,6 +1,6 @@
 /** What the subjects of the conformance suite have in common in their commands, requests and messages. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Plain } from "../plain/plain.ts";
 
 /** Values for commands, often with a byte string, since those are easily mishandled. */

@@ -11,11 +11,11 @@ import type { Gossip } from "./gossip.ts";
 const PARAMETERS = { seed: 2001, numRuns: 60 };
 
 /** The names of the checks that `protocol` fails. */
-function failures(protocol: Protocol<Gossip>): readonly string[] {
+async function failures(protocol: Protocol<Gossip>): Promise<readonly string[]> {
   const failed: string[] = [];
   for (const { name, check } of conformance(gossipSubject(protocol))) {
     try {
-      check(PARAMETERS);
+      await check(PARAMETERS);
     } catch {
       failed.push(name);
     }
@@ -175,8 +175,8 @@ const broken: { readonly [law: string]: { readonly [fault: string]: Protocol<Gos
   },
 };
 
-test("a protocol that keeps every law passes", () => {
-  expect(failures(gossip)).toEqual([]);
+test("a protocol that keeps every law passes", async () => {
+  expect(await failures(gossip)).toEqual([]);
 });
 
 test("every check has a fault that fails it", () => {
@@ -185,13 +185,13 @@ test("every check has a fault that fails it", () => {
 
 for (const [law, faults] of Object.entries(broken)) {
   describe(`fails ${law} alone`, () => {
-    test.each(Object.entries(faults))("a protocol that %s", (_fault, protocol) => {
-      expect(failures(protocol)).toEqual([law]);
+    test.each(Object.entries(faults))("a protocol that %s", async (_fault, protocol) => {
+      expect(await failures(protocol)).toEqual([law]);
     });
   });
 }
 
-test("no protocol may rely on a `persisted` for each step", () => {
+test("no protocol may rely on a `persisted` for each step", async () => {
   /** Keeps the numbers that are still to be written, and expects a `persisted` for each in turn. */
   const counting = altered((step, _config, state, input) => {
     const { heard } = state.volatile;
@@ -205,11 +205,15 @@ test("no protocol may rely on a `persisted` for each step", () => {
   });
   const [totality] = conformance(gossipSubject(counting)).filter(({ name }) => name === "totality");
   // Rare here, since few numbers grow.
-  expect(() => totality?.check({ ...PARAMETERS, numRuns: 2_000 })).toThrow("totality: it throws Error: Out of turn.");
+  await expect(async () => totality?.check({ ...PARAMETERS, numRuns: 2_000 })).rejects.toThrow(
+    "totality: it throws Error: Out of turn.",
+  );
 });
 
-test("a failure names the law and the call, and gives the seed", () => {
+test("a failure names the law and the call, and gives the seed", async () => {
   const copies = altered(({ state, effects }) => ({ state: { ...state }, effects }));
   const [check] = conformance(gossipSubject(copies)).filter(({ name }) => name === "sameReference");
-  expect(() => check?.check(PARAMETERS)).toThrow(/seed: 2001, path: [\s\S]*sameReference: [\s\S]*"function":"step"/);
+  await expect(async () => check?.check(PARAMETERS)).rejects.toThrow(
+    /seed: 2001, path: [\s\S]*sameReference: [\s\S]*"function":"step"/,
+  );
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Input, NodeId, Protocol, Signature } from "../protocol.ts";
 import { nodeId } from "../protocol.ts";
 import type { Member, Persistence } from "./cluster.ts";
@@ -7,6 +7,8 @@ import { record } from "./recording.ts";
 import type { Call, Probe } from "./recording.ts";
 import { arbitraryAction, arbitrarySchedule, arbitraryWhich } from "./schedule.ts";
 import type { Action } from "./schedule.ts";
+import { assertProperty, withSample } from "./two-versions.ts";
+import type { Checked } from "./two-versions.ts";
 
 /** A protocol with the generators that the suite needs. */
 export interface Subject<S extends Signature> {
@@ -28,12 +30,12 @@ export interface Check {
   /** The check's requirement, in a sentence. */
   readonly says: string;
   /**
-   * Runs the check on random runs.
+   * Runs the check on random runs. With fast-check 5 it returns a promise, which the test has to return or await.
    *
    * @param parameters fast-check's; pass the seed and the path of a failure to repeat it
    * @throws Error with the seed, the shortest failing run found, the call and its fault
    */
-  readonly check: (parameters?: fc.Parameters<unknown>) => void;
+  readonly check: (parameters?: fc.Parameters<unknown>) => Checked;
 }
 
 /** Long enough for several ballots, terms or views, with crashes between. */
@@ -74,7 +76,7 @@ export function conformance<S extends Signature>(subject: Subject<S>): readonly 
       const property = fc.property(cases, ({ members, schedule, persistence }) => {
         law.hold(record(subject.protocol, members, schedule, persistence));
       });
-      fc.assert(property, { includeErrorInReport: true, ...(parameters as fc.Parameters<[Case<S>]>) });
+      return assertProperty(property, parameters);
     },
   }));
   return [...checks, reach(subject, cases)];
@@ -87,17 +89,26 @@ function reach<S extends Signature>(subject: Subject<S>, cases: fc.Arbitrary<Cas
     says: "The runs deliver messages of every type, fire a timer, start nodes again, and produce an output.",
     check(parameters = {}) {
       const sampling = { numRuns: parameters.numRuns ?? 100, seed: parameters.seed ?? 1 };
-      const missing = new Set(["output", "restart", "timeout"]);
-      for (const { type } of fc.sample(subject.messages([STRANGER]), sampling)) missing.add(`message ${type}`);
-      for (const { members, schedule, persistence } of fc.sample(cases, sampling)) {
-        const { calls } = record(subject.protocol, members, schedule, persistence);
-        for (const call of calls) for (const sight of sights(call)) missing.delete(sight);
-        if (calls.filter((call) => call.function === "start").length > members.length) missing.delete("restart");
-      }
-      if (missing.size === 0) return;
-      throw new Error(`${sampling.numRuns} runs never show: ${[...missing].sort().join(", ")}.`);
+      return withSample(subject.messages([STRANGER]), sampling, (messages) =>
+        withSample(cases, sampling, (sample) => demandReach(subject.protocol, messages, sample)),
+      );
     },
   };
+}
+
+function demandReach<S extends Signature>(
+  protocol: Protocol<S>,
+  messages: readonly S["message"][],
+  cases: readonly Case<S>[],
+): void {
+  const missing = new Set(["output", "restart", "timeout", ...messages.map(({ type }) => `message ${type}`)]);
+  for (const { members, schedule, persistence } of cases) {
+    const { calls } = record(protocol, members, schedule, persistence);
+    for (const call of calls) for (const sight of sights(call)) missing.delete(sight);
+    if (calls.filter((call) => call.function === "start").length > members.length) missing.delete("restart");
+  }
+  if (missing.size === 0) return;
+  throw new Error(`${cases.length} runs never show: ${[...missing].sort().join(", ")}.`);
 }
 
 /** The addition of this call to the run's coverage. Probes add nothing, since they are not part of the run. */

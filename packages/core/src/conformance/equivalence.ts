@@ -1,6 +1,6 @@
 /** The two functions of the equivalence as subjects of the conformance suite, around any other subject. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ConsensusProtocol } from "../consensus/index.ts";
 import { consensusFromTotalOrder, roundsConfig, totalOrderWithLossReports } from "../equivalence/index.ts";
 import type {

@@ -1,6 +1,6 @@
 /** The fixed leader as a subject of the random runs of total order protocols. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { fixedLeader, leaderOf } from "../fixed-leader/index.ts";
 import type { Config, FixedLeader, FixedLeaderState, FixedLeaderStep, Timer } from "../fixed-leader/index.ts";
 import { epochAt } from "../leader-log/index.ts";

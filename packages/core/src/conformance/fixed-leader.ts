@@ -1,6 +1,6 @@
 /** The fixed leader as a subject of the conformance suite: clusters, requests and messages of every kind. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { epochAfterFailover, fixedLeader, fixedLeaderConfig } from "../fixed-leader/index.ts";
 import type { Answer, Entry, FixedLeader, FixedLeaderOptions, Message, Request } from "../fixed-leader/index.ts";
 import { append, emptyLog } from "../log/index.ts";

@@ -1,6 +1,6 @@
 /** A small protocol that follows every law, for tests that break one at a time: the nodes agree on the largest number. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { NodeId, Protocol, Signature, State, Step } from "../protocol.ts";
 import { nodeId } from "../protocol.ts";
 import type { Subject } from "./conformance.ts";

@@ -9,7 +9,7 @@
  * since a protocol may count its lives. And whether timers run after a start is a question of liveness, for the checker.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Signature, State, Step } from "../protocol.ts";
 import { ROUNDS_MAX } from "./cluster.ts";
 import { decode, encode } from "../plain/encoding.ts";

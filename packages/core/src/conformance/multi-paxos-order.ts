@@ -3,7 +3,7 @@
  * properties of its own, which are those of "Paxos Made Simple" for each slot.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { changes, entryAt, firstIndex, lastIndex } from "../log/index.ts";
 import { leaderOf, matchOf, multiPaxos } from "../multi-paxos/index.ts";
 import type { Config, Entry, MultiPaxos, MultiPaxosState, MultiPaxosStep, Timer } from "../multi-paxos/index.ts";

@@ -1,6 +1,6 @@
 /** Multi-Paxos as a subject of the conformance suite: clusters, requests and messages of every kind. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { append, emptyLog } from "../log/index.ts";
 import { multiPaxos, multiPaxosConfig } from "../multi-paxos/index.ts";
 import type {

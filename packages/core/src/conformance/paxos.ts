@@ -1,6 +1,6 @@
 /** Paxos as a subject of the conformance suite: clusters, requests and messages of every kind. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { paxos, paxosConfig } from "../paxos/index.ts";
 import type { Ballot, Message, Paxos, Proposal, Propose, Value } from "../paxos/index.ts";
 import type { Plain } from "../plain/plain.ts";

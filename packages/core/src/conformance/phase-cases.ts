@@ -1,6 +1,6 @@
 /** The clusters of all total order protocols for runs in phases: three to five nodes, with random options and changes of members. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { ReportLoss, Rounds } from "../equivalence/index.ts";
 import type { FixedLeader } from "../fixed-leader/index.ts";
 import { lastIndex } from "../log/index.ts";

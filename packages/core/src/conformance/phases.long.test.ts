@@ -20,7 +20,7 @@ import { triesIn } from "./random-runs.ts";
 import type { Tries } from "./random-runs.ts";
 import { demandInPhases } from "./total-order/phases.ts";
 
-const protocols: readonly (readonly [string, number, (tries: Tries) => number])[] = [
+const protocols: readonly (readonly [string, number, (tries: Tries) => Promise<number>])[] = [
   ["Viewstamped Replication", 120, (tries) => demandInPhases(vrCases, tries)],
   ["Viewstamped Replication with lost disks", 30, (tries) => demandInPhases(vrLostDiskCases, tries)],
   ["Multi-Paxos", 80, (tries) => demandInPhases(multiPaxosCases, tries)],
@@ -30,16 +30,19 @@ const protocols: readonly (readonly [string, number, (tries: Tries) => number])[
   ["Paxos in rounds", 30, (tries) => demandInPhases(paxosRoundsCases, tries)],
 ];
 
-test.each(protocols)("%s keeps the properties, and delivers once the faults end", (_name, runs, demand) => {
-  demand(triesIn(env, runs));
-  expect(demand({ runs: 10, seed: 1 })).toBeGreaterThan(10);
+test.each(protocols)("%s keeps the properties, and delivers once the faults end", async (_name, runs, demand) => {
+  await demand(triesIn(env, runs));
+  expect(await demand({ runs: 10, seed: 1 })).toBeGreaterThan(10);
 });
 
-test.each([201_320, 201_423, 202_069])("a late answer to a probe of Raft breaks no property, with seed %i", (seed) => {
-  expect(() => demandInPhases(raftCases, { runs: 1, seed })).not.toThrow();
-});
+test.each([201_320, 201_423, 202_069])(
+  "a late answer to a probe of Raft breaks no property, with seed %i",
+  async (seed) => {
+    await expect(demandInPhases(raftCases, { runs: 1, seed })).resolves.toBeTypeOf("number");
+  },
+);
 
-test("a node that drops committed entries is found, with the seed of that run", () => {
+test("a node that drops committed entries is found, with the seed of that run", async () => {
   const step: typeof zab.step = (config, state, input) => {
     const { durable, volatile } = state;
     if (input.type !== "timeout" || input.timer !== "silence" || volatile.commitIndex <= durable.log.before) {
@@ -50,10 +53,12 @@ test("a node that drops committed entries is found, with the seed of that run", 
     return { ...next, state: { ...next.state, durable: { ...next.state.durable, log } } };
   };
   const faulty = zabCases.map((of) => ({ ...of, subject: { ...of.subject, protocol: { ...zab, step } } }));
-  expect(() => demandInPhases(faulty, { runs: 20, seed: 1 })).toThrow(/committedStays does not hold.* Seed \d+/);
+  await expect(demandInPhases(faulty, { runs: 20, seed: 1 })).rejects.toThrow(
+    /committedStays does not hold.* Seed \d+/,
+  );
 });
 
-test("a node that drops delivered commands at a restart is found", () => {
+test("a node that drops delivered commands at a restart is found", async () => {
   const start: typeof zab.start = (config, durable) => {
     return zab.start(config, { ...durable, log: truncateAfter(durable.log, durable.log.before) });
   };
@@ -62,10 +67,12 @@ test("a node that drops delivered commands at a restart is found", () => {
     const view = { ...of.subject.view, matches: () => [] };
     return { ...of, subject: { ...of.subject, view, protocol: { ...zab, start } } };
   });
-  expect(() => demandInPhases(faulty, { runs: 20, seed: 1 })).toThrow(/deliveredStays does not hold.* Seed \d+/);
+  await expect(demandInPhases(faulty, { runs: 20, seed: 1 })).rejects.toThrow(
+    /deliveredStays does not hold.* Seed \d+/,
+  );
 });
 
-test("a member that never catches up is found, though the others deliver", () => {
+test("a member that never catches up is found, though the others deliver", async () => {
   const faulty = vrCases.map((of) => {
     const { protocol } = of.subject;
     const step: typeof protocol.step = (config, state, input) => {
@@ -74,5 +81,5 @@ test("a member that never catches up is found, though the others deliver", () =>
     };
     return { ...of, subject: { ...of.subject, protocol: { ...protocol, step } } };
   });
-  expect(() => demandInPhases(faulty, { runs: 20, seed: 1 })).toThrow(/progress does not hold.* Seed \d+/);
+  await expect(demandInPhases(faulty, { runs: 20, seed: 1 })).rejects.toThrow(/progress does not hold.* Seed \d+/);
 });

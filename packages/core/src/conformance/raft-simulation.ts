@@ -1,6 +1,6 @@
 /** Raft as a subject of the random runs of total order protocols, with all properties that only Raft has. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { commonThrough, lastIndex } from "../log/index.ts";
 import type { NodeId, Protocol } from "../protocol.ts";
 import { currentConfiguration, isQuorum } from "../raft/configuration.ts";

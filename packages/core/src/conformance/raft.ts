@@ -1,6 +1,6 @@
 /** Raft as a subject of the conformance suite: clusters, requests and messages of every kind. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { emptyLog } from "../log/index.ts";
 import { nodeId } from "../protocol.ts";
 import type { NodeId, Protocol } from "../protocol.ts";

@@ -3,7 +3,7 @@
  * and `QUORATE_RANDOM_RUNS=1000` does that many runs for each kind of cluster.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { shorten } from "./shorten.ts";
 
 /** The number of runs. Without a seed they differ each time. */
@@ -15,15 +15,26 @@ export function triesIn(environment: Readonly<Record<string, string | undefined>
   return { runs: Number(environment["QUORATE_RANDOM_RUNS"] ?? runs), seed: seed === undefined ? null : Number(seed) };
 }
 
+/** Tests a property up to its first failure, which is not shrunk and not thrown. */
+export async function untilFailure<T>(
+  property: fc.Property<T>,
+  parameters: fc.Parameters<T>,
+): Promise<fc.RunDetails<T>> {
+  const { promise, resolve } = Promise.withResolvers<fc.RunDetails<T>>();
+  const plugins = [() => ({ onAllRunsComplete: resolve })];
+  await fc.assert(property, { ...parameters, endOnFailure: true, noDefaultPlugins: true, plugins });
+  return await promise;
+}
+
 /** @throws Error with a seed, the property that does not hold, and a short schedule that shows it */
-export function demandNoFailure<E>(
+export async function demandNoFailure<E>(
   schedules: fc.Arbitrary<readonly E[]>,
   simulate: (events: readonly E[]) => unknown,
   { runs, seed: given }: Tries,
-): void {
+): Promise<void> {
   const property = fc.property(schedules, (events) => void simulate(events));
   const seeded = given === null ? {} : { seed: given };
-  const { failed, seed, counterexample } = fc.check(property, { numRuns: runs, endOnFailure: true, ...seeded });
+  const { failed, seed, counterexample } = await untilFailure(property, { numRuns: runs, ...seeded });
   if (!failed) return;
   const [events = []] = counterexample ?? [];
   throw shortFailure(events, simulate, seed);

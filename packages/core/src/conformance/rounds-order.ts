@@ -1,6 +1,6 @@
 /** Total order broadcast from Paxos as a subject of the random runs of total order protocols. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { latestDurable, totalOrderWithLossReports } from "../equivalence/index.ts";
 import type { ReportLoss, Rounds, RoundsState } from "../equivalence/index.ts";
 import { emptyLog, lastIndex } from "../log/index.ts";

@@ -1,6 +1,6 @@
 /** Schedules: the events of a cluster, as plain data that fast-check can generate and shrink. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Signature } from "../protocol.ts";
 import type { Cluster } from "./cluster.ts";
 

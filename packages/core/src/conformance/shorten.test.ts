@@ -1,15 +1,15 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { shorten } from "./shorten.ts";
 
-test("items that the failure does not need are left out, and the others stay in order", () => {
+test("items that the failure does not need are left out, and the others stay in order", async () => {
   const lists = fc.array(fc.nat(9), { maxLength: 60 });
   const property = fc.property(lists, lists, (items, needed) => {
     const fails = (list: readonly number[]) => isSubsequence(needed, list);
     fc.pre(fails(items));
     expect(shorten(items, fails)).toEqual(needed);
   });
-  fc.assert(property, {
+  await fc.assert(property, {
     examples: [
       [
         [1, 2, 3, 2, 4],

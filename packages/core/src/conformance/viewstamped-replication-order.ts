@@ -1,6 +1,6 @@
 /** Viewstamped Replication as a subject of the random runs of total order protocols. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { leaderOf, viewstampedReplication } from "../viewstamped-replication/index.ts";
 import type { Config, ViewstampedReplication, VrStep } from "../viewstamped-replication/index.ts";
 import { viewAt } from "../viewstamped-replication/entries.ts";

@@ -1,6 +1,6 @@
 /** Zab as a subject of the random runs of total order protocols. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { epochAt } from "../leader-log/index.ts";
 import { configurationOf, isQuorum, leaderOf, zab } from "../zab/index.ts";
 import type { Config, Zab, ZabStep } from "../zab/index.ts";

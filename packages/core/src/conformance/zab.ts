@@ -1,6 +1,6 @@
 /** Zab as a subject of the conformance suite: clusters, requests and messages of every kind. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { append, emptyLog } from "../log/index.ts";
 import { nodeId } from "../protocol.ts";
 import type { NodeId } from "../protocol.ts";

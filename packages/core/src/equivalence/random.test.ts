@@ -56,13 +56,13 @@ const clusters: readonly (readonly [string, Case<PaxosRounds>])[] = [
 ];
 
 describe.each(clusters)("total order broadcast from Paxos, %s", (_name, cluster) => {
-  test("keeps the properties, and delivers again once the faults end", () => {
-    demandProperties(cluster, { ...triesIn(env, 15), lengthMax: 300 });
+  test("keeps the properties, and delivers again once the faults end", async () => {
+    await demandProperties(cluster, { ...triesIn(env, 15), lengthMax: 300 });
   });
 });
 
-test("the runs get somewhere", () => {
-  expect(rareSights(three, REACHED, { runs: 10, lengthMax: 1000 })).toEqual([]);
+test("the runs get somewhere", async () => {
+  expect(await rareSights(three, REACHED, { runs: 10, lengthMax: 1000 })).toEqual([]);
 });
 
 /** Events that the runs have to include, with the required average for each run. */
@@ -125,21 +125,21 @@ function isDelivery(effect: Step["effects"][number]): boolean {
   return effect.type === "output" && effect.output.type === "deliver";
 }
 
-test.each(faults)("a violation of %s is found", (property, protocol) => {
-  expect(violationsWith(three, protocol, property, { runs: 400, lengthMax: 400 })).toContain(property);
+test.each(faults)("a violation of %s is found", async (property, protocol) => {
+  expect(await violationsWith(three, protocol, property, { runs: 400, lengthMax: 400 })).toContain(property);
 });
 
 const LATE = { type: "propose", value: "late" } as const;
 
-test("consensus from Raft: nodes agree, and decide once the faults end", () => {
+test("consensus from Raft: nodes agree, and decide once the faults end", async () => {
   const of = { protocol: consensusFromTotalOrder(raft), members: firstDeliveryMembers(raftMembers(["a", "b", "c"])) };
-  demandConsensus(of, LATE, { ...triesIn(env, 50), lengthMax: 300 });
+  await demandConsensus(of, LATE, { ...triesIn(env, 50), lengthMax: 300 });
 });
 
-test("consensus from total order broadcast from Paxos: nodes agree, and decide once the faults end", () => {
+test("consensus from total order broadcast from Paxos: nodes agree, and decide once the faults end", async () => {
   const members = firstDeliveryMembers(roundsMembers(paxosMembers(["a", "b", "c"]), SMALL));
   const of = { protocol: consensusFromTotalOrder(totalOrderFromConsensus(paxos)), members };
-  demandConsensus(of, LATE, { ...triesIn(env, 50), lengthMax: 300 });
+  await demandConsensus(of, LATE, { ...triesIn(env, 50), lengthMax: 300 });
 });
 
 /** Raft, with a fault in what it delivers. */
@@ -160,9 +160,9 @@ test.each([
   ["agreement", consensusFromTotalOrder(misdelivering((value, node) => [node === "b" ? "u" : value]))],
   ["validity", consensusFromTotalOrder(misdelivering(() => ["other"]))],
   ["termination", consensusFromTotalOrder(misdelivering(() => []))],
-])("a violation of %s is found", (property, protocol) => {
+])("a violation of %s is found", async (property, protocol) => {
   const members = firstDeliveryMembers(raftMembers(["a", "b", "c"]));
-  expect(consensusFailure(protocol, members, LATE, { runs: 500, lengthMax: 300 })).toContain(
+  expect(await consensusFailure(protocol, members, LATE, { runs: 500, lengthMax: 300 })).toContain(
     `${property} does not hold`,
   );
 });

@@ -1,6 +1,6 @@
 /** Compares the log with a simple reference: an array, and the index before it. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encode } from "../plain/encoding.ts";
 import { append, dropThrough, emptyLog, entryAt, firstIndex, lastIndex, slice, truncateAfter } from "./index.ts";
@@ -61,7 +61,7 @@ function run(before: number, sequence: readonly Operation[]): { readonly log: Lo
 const cases = fc.tuple(beginnings, operations);
 
 describe("after any operations", () => {
-  test("a log has the same entries as its reference", () => {
+  test("a log has the same entries as its reference", async () => {
     const property = fc.property(cases, fc.nat(), fc.nat(), ([before, sequence], x, y) => {
       const { log, twin } = run(before, sequence);
       const last = twin.before + twin.entries.length;
@@ -74,18 +74,18 @@ describe("after any operations", () => {
         twin.entries.slice(from, through + 1),
       );
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
-  test("equal logs are equal data", () => {
+  test("equal logs are equal data", async () => {
     const property = fc.property(cases, ([before, sequence]) => {
       const { log, twin } = run(before, sequence);
       expect(log).toEqual(append(emptyLog(twin.before), twin.entries));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
-  test("the previous version has not changed", () => {
+  test("the previous version has not changed", async () => {
     const property = fc.property(cases, fc.constantFrom("append", "truncateAfter", "dropThrough"), counts, (...all) => {
       const [[before, sequence], type, count] = all;
       const { log } = run(before, sequence);
@@ -93,7 +93,7 @@ describe("after any operations", () => {
       perform(log, { type, count }, 1_000_000);
       expect(encode(log)).toBe(encoding);
     });
-    fc.assert(property, { numRuns: 100 });
+    await fc.assert(property, { numRuns: 100 });
   });
 });
 

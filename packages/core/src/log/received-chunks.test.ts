@@ -1,6 +1,6 @@
 /** Compares received chunks with an array. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { allChunks, chunkCount, NO_CHUNKS, withChunks } from "./index.ts";
 import type { ReceivedChunks } from "./index.ts";
@@ -17,11 +17,11 @@ function arrived(sizes: readonly number[]): ReceivedChunks {
   return sizes.reduce((received, size) => withChunks(received, numbers(chunkCount(received), size)), NO_CHUNKS);
 }
 
-test("all chunks are there in their order, whatever their number and their parts", () => {
+test("all chunks are there in their order, whatever their number and their parts", async () => {
   const sizes = fc.array(fc.oneof(fc.nat(3), fc.nat(700), fc.constantFrom(LISTED - 1, LISTED, LISTED + 1)), {
     maxLength: 8,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(sizes, (parts) => {
       const count = parts.reduce((sum, size) => sum + size, 0);
       const received = arrived(parts);

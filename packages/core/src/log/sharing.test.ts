@@ -1,6 +1,6 @@
 /** The cost of operations on logs, in slots copied and entries compared, and the common part of two logs. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decode, encode } from "../plain/encoding.ts";
 import type { Plain } from "../plain/plain.ts";
@@ -154,18 +154,18 @@ function commonOneByOne(a: Log<Entry>, b: Log<Entry>): number {
 }
 
 describe("commonThrough", () => {
-  test("gives the same result as a comparison entry by entry", () => {
+  test("gives the same result as a comparison entry by entry", async () => {
     const property = fc.property(pairs, ([a, b]) => {
       expect(commonThrough(a, b, isSame)).toBe(commonOneByOne(a, b));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
-  test("depends on content only: the result is the same if nothing is shared", () => {
+  test("depends on content only: the result is the same if nothing is shared", async () => {
     const property = fc.property(pairs, ([a, b]) => {
       expect(commonThrough(a, decode(encode(b)) as typeof b, isSame)).toBe(commonThrough(a, b, isSame));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   test("gives the right result if one array is in two places", () => {
@@ -196,18 +196,18 @@ function diskOf(log: Log<Entry>): ReadonlyMap<number, Entry> {
 }
 
 describe("changes", () => {
-  test("turn a disk with one log into a disk with the other", () => {
+  test("turn a disk with one log into a disk with the other", async () => {
     const property = fc.property(pairs, ([before, after]) => {
       expect(write(diskOf(before), before, after)).toEqual(diskOf(after));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
-  test("also if nothing is shared", () => {
+  test("also if nothing is shared", async () => {
     const property = fc.property(pairs, ([before, after]) => {
       expect(write(diskOf(before), before, decode(encode(after)) as typeof after)).toEqual(diskOf(after));
     });
-    fc.assert(property, { numRuns: 300 });
+    await fc.assert(property, { numRuns: 300 });
   });
 
   test("of an append and a compaction are only those", () => {

@@ -1,7 +1,7 @@
 /** Random runs in which the members change again and again, besides all other faults. */
 
 import { env } from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { multiPaxosOrder } from "../conformance/multi-paxos-order.ts";
 import { triesIn } from "../conformance/random-runs.ts";
@@ -100,16 +100,16 @@ const cluster: RunCase<MultiPaxos> = {
   demandService: gather,
 };
 
-test("nodes that join and leave keep the properties, and deliver again once the faults end", () => {
-  demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
+test("nodes that join and leave keep the properties, and deliver again once the faults end", async () => {
+  await demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
 });
 
-test("the runs include many epochs", () => {
+test("the runs include many epochs", async () => {
   const required = { epochs: 5, startEpoch: 2, commands: 30, chosenSlots: 2, chosenSnapshot: 0.5 };
-  expect(rareSights(cluster, required, { runs: 10, lengthMax: 1000 })).toEqual([]);
+  expect(await rareSights(cluster, required, { runs: 10, lengthMax: 1000 })).toEqual([]);
 });
 
-test("an epoch that begins before the old group has chosen that loses commands", () => {
+test("an epoch that begins before the old group has chosen that loses commands", async () => {
   const early: typeof multiPaxos = {
     ...multiPaxos,
     step(config, state, input) {
@@ -120,6 +120,10 @@ test("an epoch that begins before the old group has chosen that loses commands",
       return { ...step, state: { ...step.state, volatile: { ...step.state.volatile, delivered } } };
     },
   };
-  const found = violationsWith(cluster, early, "chosenIsAccepted", { runs: 200, lengthMax: 300, isRecovered: false });
+  const found = await violationsWith(cluster, early, "chosenIsAccepted", {
+    runs: 200,
+    lengthMax: 300,
+    isRecovered: false,
+  });
   expect(found).toContain("chosenIsAccepted");
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { nodeId } from "../protocol.ts";
 import { ballotAbove, compareBallots } from "./ballot.ts";
@@ -13,8 +13,8 @@ const ballot: fc.Arbitrary<Ballot> = fc.record({ round: fc.integer({ min: 1, max
 const maybe = fc.option(ballot);
 
 describe("ballots are totally ordered", () => {
-  test("exactly one of below, equal and above is true, and swapping the ballots reverses it", () => {
-    fc.assert(
+  test("exactly one of below, equal and above is true, and swapping the ballots reverses it", async () => {
+    await fc.assert(
       fc.property(maybe, maybe, (x, y) => {
         const isSame = x?.round === y?.round && x?.node === y?.node;
         const order = Math.sign(compareBallots(x, y));
@@ -23,8 +23,8 @@ describe("ballots are totally ordered", () => {
     );
   });
 
-  test("the order is transitive", () => {
-    fc.assert(
+  test("the order is transitive", async () => {
+    await fc.assert(
       fc.property(maybe, maybe, maybe, (x, y, z) => {
         const [low, middle, high] = [x, y, z].sort(compareBallots) as [Ballot | null, Ballot | null, Ballot | null];
         return compareBallots(low, middle) <= 0 && compareBallots(middle, high) <= 0 && compareBallots(low, high) <= 0;
@@ -32,8 +32,8 @@ describe("ballots are totally ordered", () => {
     );
   });
 
-  test("null is below every ballot", () => {
-    fc.assert(fc.property(ballot, (some) => compareBallots(null, some) < 0 && compareBallots(some, null) > 0));
+  test("null is below every ballot", async () => {
+    await fc.assert(fc.property(ballot, (some) => compareBallots(null, some) < 0 && compareBallots(some, null) > 0));
   });
 
   test("ballots are ordered by round, then by node, in the order of code units", () => {
@@ -44,8 +44,8 @@ describe("ballots are totally ordered", () => {
 });
 
 describe("ballotAbove", () => {
-  test("is above both and the node's own", () => {
-    fc.assert(
+  test("is above both and the node's own", async () => {
+    await fc.assert(
       fc.property(node, maybe, maybe, (own, x, y) => {
         const above = ballotAbove(own, x, y);
         return above.node === own && compareBallots(above, x) > 0 && compareBallots(above, y) > 0;

@@ -1,12 +1,13 @@
 /** Random runs of whole clusters, much larger than an exhaustive search can cover. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { demandSafety as demandConsensusSafety } from "../conformance/consensus/runs.ts";
 import { arbitraryAction, arbitrarySchedule, Cluster, perform } from "../conformance/index.ts";
 import type { Action, Calls, Member } from "../conformance/index.ts";
 import { paxosMembers } from "../conformance/paxos.ts";
 import { Acceptances, demandOfPaxos } from "../conformance/paxos-properties.ts";
+import { untilFailure } from "../conformance/random-runs.ts";
 import type { Protocol } from "../protocol.ts";
 import type { QuorumSystem } from "../quorum/quorum.ts";
 import { paxos } from "./index.ts";
@@ -83,25 +84,24 @@ describe.each([
   ["majorities of five", MAJORITIES],
   ["quorums of four and of two, of five", FLEXIBLE],
 ])("with %s, under loss, duplication, reordering, crashes and lagging disks", (_quorums, members) => {
-  test("agreement, validity and integrity hold", () => {
+  test("agreement, validity and integrity hold", async () => {
     const property = fc.property(schedules, (schedule) => demandSafety(run(paxos, members, schedule), schedule));
-    fc.assert(property, { numRuns: 1_000, includeErrorInReport: true });
+    await fc.assert(property, { numRuns: 1_000 });
   });
 
-  test("each step is right, and every node decides once the faults end and one proposer at a time retries", () => {
+  test("each step is right, and every node decides once the faults end and one proposer at a time retries", async () => {
     const property = fc.property(schedules, fc.constantFrom("u", "late"), (schedule, value) => {
       const cluster = run(watched(paxos), members, schedule);
       demandProgress(cluster, value);
       demandSafety(cluster, [...schedule, { type: "request", which: 0, request: { type: "propose", value } }]);
     });
-    fc.assert(property, { numRuns: 500, includeErrorInReport: true });
+    await fc.assert(property, { numRuns: 500 });
   });
 });
 
 describe("the runs are meaningful", () => {
-  const sample = fc.sample(schedules, { seed: 1998, numRuns: 200 });
-
-  test("many decide before the faults end, each value in some run, and some nodes learn it in several lives", () => {
+  test("many decide before the faults end, each value in some run, and some nodes learn it in several lives", async () => {
+    const sample = await fc.sample(schedules, { seed: 1998, numRuns: 200 });
     const outputs = sample.map((schedule) => run(paxos, MAJORITIES, schedule).outputs);
     expect(outputs.filter(({ length }) => length > 0).length).toBeGreaterThan(80);
     expect(new Set(outputs.flatMap(([first]) => (first === undefined ? [] : [first.output.value]))).size).toBe(6);
@@ -140,9 +140,9 @@ describe("the runs are meaningful", () => {
     ["has quorums that need not intersect", paxos, parted],
   ];
 
-  test.each(faulty)("a protocol that %s fails", (_fault, protocol, members) => {
+  test.each(faulty)("a protocol that %s fails", async (_fault, protocol, members) => {
     const property = fc.property(schedules, (schedule) => demandSafety(run(protocol, members, schedule), schedule));
-    const found = fc.check(property, { seed: 1998, numRuns: 20_000, endOnFailure: true });
+    const found = await untilFailure(property, { seed: 1998, numRuns: 20_000 });
     expect(String(found.errorInstance)).toContain("agreement does not hold");
   });
 
@@ -187,11 +187,11 @@ describe("the runs are meaningful", () => {
     ],
   ];
 
-  test.each(stepFaults)("a violation of %s is found", (name, protocol) => {
+  test.each(stepFaults)("a violation of %s is found", async (name, protocol) => {
     const property = fc.property(schedules, (schedule) => {
       run(watched(protocol), MAJORITIES, schedule);
     });
-    const found = fc.check(property, { seed: 1998, numRuns: 200, endOnFailure: true });
+    const found = await untilFailure(property, { seed: 1998, numRuns: 200 });
     expect(String(found.errorInstance)).toContain(`${name} does not hold`);
   });
 });

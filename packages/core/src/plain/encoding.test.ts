@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Plain } from "./plain.ts";
 import { decode, encode } from "./encoding.ts";
@@ -31,22 +31,22 @@ function reversed(value: Plain): Plain {
 }
 
 describe("plain values", () => {
-  test("survive encoding and decoding", () => {
-    fc.assert(fc.property(plain, (value) => difference(decode(encode(value)), value) === null));
+  test("survive encoding and decoding", async () => {
+    await fc.assert(fc.property(plain, (value) => difference(decode(encode(value)), value) === null));
   });
 
-  test("have one encoding, whatever the order of their fields", () => {
-    fc.assert(fc.property(plain, (value) => encode(reversed(value)) === encode(value)));
+  test("have one encoding, whatever the order of their fields", async () => {
+    await fc.assert(fc.property(plain, (value) => encode(reversed(value)) === encode(value)));
   });
 
-  test("have different encodings exactly if they differ", () => {
-    fc.assert(
+  test("have different encodings exactly if they differ", async () => {
+    await fc.assert(
       fc.property(plain, plain, (one, other) => (difference(one, other) === null) === (encode(one) === encode(other))),
     );
   });
 
-  test("are equal to their copies, which share no objects with them", () => {
-    fc.assert(
+  test("are equal to their copies, which share no objects with them", async () => {
+    await fc.assert(
       fc.property(plain, (value) => {
         const copied = frozenCopy(value);
         const isObject = typeof value === "object" && value !== null;

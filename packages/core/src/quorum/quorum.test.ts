@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { nodeId } from "../protocol.ts";
 import type { NodeId } from "../protocol.ts";
@@ -46,20 +46,20 @@ function arbitraryQuorums(nodes: readonly NodeId[]): fc.Arbitrary<Quorums> {
 const arbitraryNodes = fc.integer({ min: 1, max: names.length }).map((size) => names.slice(0, size));
 
 describe("quorums agree with their definition", () => {
-  test("isQuorum, for every subset of the nodes", () => {
+  test("isQuorum, for every subset of the nodes", async () => {
     const cases = arbitraryNodes.chain((nodes) => fc.tuple(fc.constant(nodes), arbitraryQuorums(nodes)));
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([nodes, quorums]) =>
         subsets(nodes).every((subset) => isQuorum(quorums, subset) === isQuorumByDefinition(quorums, subset)),
       ),
     );
   });
 
-  test("alwaysMeet, in either order", () => {
+  test("alwaysMeet, in either order", async () => {
     const cases = arbitraryNodes.chain((nodes) =>
       fc.tuple(fc.constant(nodes), arbitraryQuorums(nodes), arbitraryQuorums(nodes)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([nodes, first, second]) => {
         const expected = alwaysMeetByDefinition(nodes, first, second);
         return alwaysMeet(nodes, first, second) === expected && alwaysMeet(nodes, second, first) === expected;
@@ -68,11 +68,11 @@ describe("quorums agree with their definition", () => {
     );
   });
 
-  test("quorumSystemFault finds a fault in a well-formed system exactly if two quorums of different phases part", () => {
+  test("quorumSystemFault finds a fault in a well-formed system exactly if two quorums of different phases part", async () => {
     const cases = arbitraryNodes.chain((nodes) =>
       fc.tuple(fc.constant(nodes), arbitraryQuorums(nodes), arbitraryQuorums(nodes)),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([nodes, phase1, phase2]) => {
         const fault = quorumSystemFault(nodes, { phase1, phase2 });
         return (fault === null) === alwaysMeetByDefinition(nodes, phase1, phase2);

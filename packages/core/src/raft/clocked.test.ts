@@ -3,12 +3,13 @@
  * successor, and how long its lease lasts. Clocks run at the same speed, but start to tick at different moments.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { raftMembers } from "../conformance/raft.ts";
 import { ClockedRaft, ELECTION, ELECTION_TICKS, HEARTBEAT, LATENCY, TICK } from "../conformance/raft-clocked.ts";
 import type { Chances } from "../conformance/raft-clocked.ts";
 import { demand } from "../conformance/total-order/subject.ts";
+import { untilFailure } from "../conformance/random-runs.ts";
 import type { NodeId, Protocol } from "../protocol.ts";
 import { raft } from "./index.ts";
 import type { Raft, RaftConfig } from "./index.ts";
@@ -96,7 +97,7 @@ type Name =
   | "deposedVotes"
   | "leaseExclusive";
 
-const properties: Readonly<Record<Name, (protocol: Protocol<Raft>) => fc.IRawProperty<unknown>>> = {
+const properties: Readonly<Record<Name, (protocol: Protocol<Raft>) => fc.Property<unknown>>> = {
   /** While a quorum receives its messages, a leader keeps leading, and has a lease from its first heartbeat on. */
   leaderKept: (protocol) =>
     fc.property(chances(), (given) => {
@@ -217,7 +218,7 @@ const properties: Readonly<Record<Name, (protocol: Protocol<Raft>) => fc.IRawPro
 };
 
 test.each(Object.entries(properties))("%s, if clocks run at the same speed", async (_name, property) => {
-  await fc.assert(property(raft), { numRuns: RUNS, includeErrorInReport: true });
+  await fc.assert(property(raft), { numRuns: RUNS });
 });
 
 /** Raft that counts with a wrong configuration. */
@@ -265,12 +266,6 @@ test.each([
   ["leaseExclusive", counting((config) => ({ ...config, reads: { type: "lease", leaseTicks: ELECTION_TICKS } }))],
   ["leaseExclusive", electionTicks(ELECTION_TICKS - 1)],
 ] as const)("%s does not hold if nodes count wrongly", async (name, protocol) => {
-  const run = async () =>
-    await fc.assert(properties[name](protocol), {
-      seed: 2014,
-      numRuns: RUNS,
-      endOnFailure: true,
-      includeErrorInReport: true,
-    });
-  await expect(run()).rejects.toThrow("does not hold");
+  const found = await untilFailure(properties[name](protocol), { seed: 2014, numRuns: RUNS });
+  expect(String(found.errorInstance)).toContain("does not hold");
 });

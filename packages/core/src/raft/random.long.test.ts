@@ -17,12 +17,12 @@ import type { Raft } from "./index.ts";
 const LENGTH_MAX = 1000;
 
 describe.each(CLUSTERS)("%s", (_name, cluster) => {
-  test("keep the properties", () => {
-    demandProperties(cluster, { ...triesIn(env, 15), lengthMax: LENGTH_MAX });
+  test("keep the properties", async () => {
+    await demandProperties(cluster, { ...triesIn(env, 15), lengthMax: LENGTH_MAX });
   });
 
-  test("get somewhere", () => {
-    expect(rareSights(cluster, REACHED, { runs: 15, lengthMax: LENGTH_MAX })).toEqual([]);
+  test("get somewhere", async () => {
+    expect(await rareSights(cluster, REACHED, { runs: 15, lengthMax: LENGTH_MAX })).toEqual([]);
   });
 });
 
@@ -65,6 +65,6 @@ const mistakes: readonly (readonly [string, string, RunCase<Raft>, Protocol<Raft
   ],
 ];
 
-test.each(mistakes)("a protocol that %s violates %s", (_mistake, property, cluster, protocol) => {
-  expect(violationsWith(cluster, protocol, property, { runs: 200, lengthMax: LENGTH_MAX })).toContain(property);
+test.each(mistakes)("a protocol that %s violates %s", async (_mistake, property, cluster, protocol) => {
+  expect(await violationsWith(cluster, protocol, property, { runs: 200, lengthMax: LENGTH_MAX })).toContain(property);
 });

@@ -422,8 +422,8 @@ const faults: readonly (readonly [property: string, Protocol<Raft>, cluster?: Ru
 
 describe("is found", () => {
   for (const [property, protocol, cluster = THREE] of faults) {
-    test(`a violation of ${property}`, () => {
-      expect(violationsWith(cluster, protocol, property, { runs: 200, lengthMax: 1000 })).toContain(property);
+    test(`a violation of ${property}`, async () => {
+      expect(await violationsWith(cluster, protocol, property, { runs: 200, lengthMax: 1000 })).toContain(property);
     });
   }
 });

@@ -1,7 +1,7 @@
 /** Compares digests and the JSON of recordings with the encoding of the conformance suite. */
 
 import { hash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decode, encode } from "../plain/encoding.ts";
 import { append, emptyLog } from "../log/index.ts";
@@ -25,14 +25,14 @@ function sha256(content: string | Uint8Array): string {
   return hash("sha256", content, "base64url").slice(0, 16);
 }
 
-test("values are restored unchanged from JSON", () => {
+test("values are restored unchanged from JSON", async () => {
   const property = fc.property(plain, (value) => {
     expect(encode(fromJson(JSON.parse(JSON.stringify(toJson(value)))))).toBe(encode(value));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
-test("two values have the same digest and text if and only if they are equal", () => {
+test("two values have the same digest and text if and only if they are equal", async () => {
   const { digest, text: textOf } = digester(sha256);
   const byDigest = new Map<string, string>();
   const byText = new Map<string, string>();
@@ -47,7 +47,7 @@ test("two values have the same digest and text if and only if they are equal", (
       known.set(of(value), encoding);
     }
   });
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
 test("the order of fields and the identity of objects do not matter, one deep difference does", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, test } from "vitest";
 import { conformance } from "../conformance/index.ts";
 import type { Subject } from "../conformance/index.ts";

@@ -1,6 +1,6 @@
 /** A state machine replicated by Raft, with clients that repeat their commands when the leader fails. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encode } from "../plain/encoding.ts";
 import { arbitraryAction, arbitrarySchedule, Cluster, perform } from "../conformance/index.ts";
@@ -8,6 +8,7 @@ import type { Action } from "../conformance/index.ts";
 import { journal } from "../conformance/journal.ts";
 import type { Journal } from "../conformance/journal.ts";
 import { raftMembers } from "../conformance/raft.ts";
+import { untilFailure } from "../conformance/random-runs.ts";
 import { nodeId } from "../protocol.ts";
 import type { NodeId, Protocol } from "../protocol.ts";
 import { raft } from "../raft/index.ts";
@@ -205,12 +206,12 @@ function demandOnce(cluster: Cluster<Service>): void {
 }
 
 describe("under loss, duplication, crashes and lagging disks, with clients that ask everyone again and again", () => {
-  test("no command is applied twice, and all nodes apply the same command at an index", () => {
+  test("no command is applied twice, and all nodes apply the same command at an index", async () => {
     const property = fc.property(schedules, (schedule) => demandOnce(run(service, schedule)));
-    fc.assert(property, { numRuns: 300, includeErrorInReport: true });
+    await fc.assert(property, { numRuns: 300 });
   });
 
-  test("a machine whose sessions forget applied commands fails the test", () => {
+  test("a machine whose sessions forget applied commands fails the test", async () => {
     const forgetful: typeof machine = {
       ...machine,
       apply(before, command, index) {
@@ -221,18 +222,18 @@ describe("under loss, duplication, crashes and lagging disks, with clients that 
     };
     const protocol: Protocol<Service> = replicated(raft, forgetful);
     const property = fc.property(schedules, (schedule) => demandOnce(run(protocol, schedule)));
-    const found = fc.check(property, { seed: 42, numRuns: 300, endOnFailure: true });
+    const found = await untilFailure(property, { seed: 42, numRuns: 300 });
     expect(String(found.errorInstance)).toBe("Error: a command was applied twice");
   });
 
-  test("a snapshot without the sessions fails the test", () => {
+  test("a snapshot without the sessions fails the test", async () => {
     const half: typeof machine = {
       ...machine,
       toChunks: ({ machine: words }) => machine.toChunks({ sessions: [], machine: words }),
     };
     const protocol: Protocol<Service> = replicated(raft, half);
     const property = fc.property(schedules, (schedule) => demandOnce(run(protocol, schedule)));
-    const found = fc.check(property, { seed: 42, numRuns: 2_000, endOnFailure: true });
+    const found = await untilFailure(property, { seed: 42, numRuns: 2_000 });
     expect(String(found.errorInstance)).toBe("Error: nodes differ");
   });
 });

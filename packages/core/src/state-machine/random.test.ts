@@ -3,7 +3,7 @@
  * by snapshots, also of earlier states. All nodes must have the same state after the same commands, and reads must be current.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encode } from "../plain/encoding.ts";
 import { arbitraryAction, arbitrarySchedule, Cluster, perform } from "../conformance/index.ts";
@@ -11,6 +11,7 @@ import type { Action } from "../conformance/index.ts";
 import { journal } from "../conformance/journal.ts";
 import type { Journal } from "../conformance/journal.ts";
 import { raftMembers } from "../conformance/raft.ts";
+import { untilFailure } from "../conformance/random-runs.ts";
 import type { NodeId } from "../protocol.ts";
 import { raft } from "../raft/index.ts";
 import type { Raft } from "../raft/index.ts";
@@ -184,15 +185,15 @@ function run(
   return simulation;
 }
 
-test("replicas agree, reads are current, and refusals name what was asked", () => {
+test("replicas agree, reads are current, and refusals name what was asked", async () => {
   const property = fc.property(schedules, (schedule) => {
     run(schedule);
   });
-  fc.assert(property, { numRuns: 100, includeErrorInReport: true });
+  await fc.assert(property, { numRuns: 100 });
 });
 
-test("the runs restore snapshots and answer reads", () => {
-  const runs = fc.sample(schedules, { seed: 1990, numRuns: 50 }).map((schedule) => run(schedule));
+test("the runs restore snapshots and answer reads", async () => {
+  const runs = (await fc.sample(schedules, { seed: 1990, numRuns: 50 })).map((schedule) => run(schedule));
   expect(runs.reduce((sum, { restores }) => sum + restores, 0)).toBeGreaterThan(20);
   expect(runs.reduce((sum, { answers }) => sum + answers, 0)).toBeGreaterThan(20);
 });
@@ -230,11 +231,11 @@ describe("is found", () => {
     ["replicasAgree", raft, half],
     ["readsCurrent", hasty, machine],
     ["refusedAsAsked", forgetful, machine],
-  ] as const)("a violation of %s", (name, protocol, subject) => {
+  ] as const)("a violation of %s", async (name, protocol, subject) => {
     const property = fc.property(schedules, (schedule) => {
       run(schedule, protocol, subject);
     });
-    const found = fc.check(property, { seed: 1990, numRuns: 500, endOnFailure: true });
+    const found = await untilFailure(property, { seed: 1990, numRuns: 500 });
     expect(String(found.errorInstance)).toContain(`${name} does not hold`);
   });
 });

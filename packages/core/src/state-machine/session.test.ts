@@ -1,6 +1,6 @@
 /** The chunks of a snapshot that contain sessions. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sizeOf } from "../plain/size.ts";
 import type { MachineSignature } from "./machine.ts";
@@ -31,7 +31,7 @@ function bytesOf(sessions: readonly Session<Words>[]): number {
   return sessions.reduce((sum, { results }) => sum + sizeOf(results), 0);
 }
 
-test("chunks contain all sessions in order, as many in each as the limits allow", () => {
+test("chunks contain all sessions in order, as many in each as the limits allow", async () => {
   const property = fc.property(lists, (sessions) => {
     const chunks = toSessionChunks(sessions);
     expect(fromSessionChunks<Words>([...chunks, "rest"])).toEqual([sessions, ["rest"]]);
@@ -41,5 +41,5 @@ test("chunks contain all sessions in order, as many in each as the limits allow"
       if (next !== undefined) expect(held.length === SESSIONS_MAX || bytesOf([...held, next]) > BYTES_MAX).toBe(true);
     }
   });
-  fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
 });

@@ -1,6 +1,6 @@
 /** Sessions after Ongaro (2014), section 6.3. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decode, encode } from "../plain/encoding.ts";
 import { journal } from "../conformance/journal.ts";
@@ -194,15 +194,15 @@ const commands: fc.Arbitrary<readonly Command[]> = fc
   });
 
 describe("whatever the clients send", () => {
-  test("no command is applied twice", () => {
+  test("no command is applied twice", async () => {
     const property = fc.property(commands, (all) => {
       const { words } = run(...all);
       expect(new Set(words).size).toBe(words.length);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 
-  test("every copy of a command gets the same result, or none", () => {
+  test("every copy of a command gets the same result, or none", async () => {
     const property = fc.property(commands, (all) => {
       const { results, words } = run(...all);
       for (const [at, command] of all.entries()) {
@@ -211,10 +211,10 @@ describe("whatever the clients send", () => {
         expect(words[result.result - 1]).toBe(command.command.word);
       }
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 
-  test("there are never more sessions than the limit, and they expire as in a simple reference list", () => {
+  test("there are never more sessions than the limit, and they expire as in a simple reference list", async () => {
     const property = fc.property(commands, (all) => {
       const uses = new Map<number, number>();
       for (const [at, command] of all.entries()) {
@@ -226,20 +226,20 @@ describe("whatever the clients send", () => {
       const byUse = [...uses].sort(([, x], [, y]) => x - y).map(([session]) => session);
       expect(run(...all).state.sessions.map(({ session }) => session)).toEqual(byUse);
     });
-    fc.assert(property, { numRuns: 500 });
+    await fc.assert(property, { numRuns: 500 });
   });
 
-  test("a snapshot at any point loses nothing", () => {
+  test("a snapshot at any point loses nothing", async () => {
     const property = fc.property(commands, (all) => {
       const { state } = run(...all);
       const chunks = decode(encode(machine.toChunks(state))) as readonly Plain[];
       expect(machine.fromChunks(chunks)).toEqual(state);
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 
-  test("the runs contain copied, acknowledged and expired commands", () => {
-    const sample = fc.sample(commands, { seed: 6_3, numRuns: 200 }).map((all) => run(...all));
+  test("the runs contain copied, acknowledged and expired commands", async () => {
+    const sample = (await fc.sample(commands, { seed: 6_3, numRuns: 200 })).map((all) => run(...all));
     const results = sample.flatMap((one) => one.results.map(({ type }) => type));
     for (const type of ["registered", "returned", "acknowledged", "expired"] as const) {
       expect(results.filter((result) => result === type).length).toBeGreaterThan(100);

@@ -57,10 +57,10 @@ test.each([
     "three nodes with several parts of a log under way",
     { subject, members: vrMembers(["a", "b", "c"], { ...SMALL, entriesPerMessageMax: 1, partsInflightMax: 3 }) },
   ],
-])("%s deliver the same commands in the same order, and again once the faults end", (_name, cluster) => {
-  demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
+])("%s deliver the same commands in the same order, and again once the faults end", async (_name, cluster) => {
+  await demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
 });
 
-test("the runs include recoveries", () => {
-  expect(rareSights(three, { recovered: 0.5, commands: 30 }, { runs: 10, lengthMax: 1000 })).toEqual([]);
+test("the runs include recoveries", async () => {
+  expect(await rareSights(three, { recovered: 0.5, commands: 30 }, { runs: 10, lengthMax: 1000 })).toEqual([]);
 });

@@ -1,7 +1,7 @@
 /** Random runs in which the group changes again and again, besides all other faults. */
 
 import { env } from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { triesIn } from "../conformance/random-runs.ts";
 import { demandProperties, rareSights, violationsWith } from "../conformance/total-order/runs.ts";
@@ -82,16 +82,16 @@ const cluster: RunCase<ViewstampedReplication> = {
   demandService: gather,
 };
 
-test("nodes that join and leave keep the properties, and deliver again once the faults end", () => {
-  demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
+test("nodes that join and leave keep the properties, and deliver again once the faults end", async () => {
+  await demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
 });
 
-test("the runs include many epochs", () => {
+test("the runs include many epochs", async () => {
   const required = { epochs: 5, startEpoch: 2, commands: 30, newSnapshot: 0.5 };
-  expect(rareSights(cluster, required, { runs: 10, lengthMax: 1000 })).toEqual([]);
+  expect(await rareSights(cluster, required, { runs: 10, lengthMax: 1000 })).toEqual([]);
 });
 
-test("an epoch that begins before the old group has committed that loses operations", () => {
+test("an epoch that begins before the old group has committed that loses operations", async () => {
   const early: typeof viewstampedReplication = {
     ...viewstampedReplication,
     step(config, state, input) {
@@ -102,6 +102,10 @@ test("an epoch that begins before the old group has committed that loses operati
       return { ...step, state: { ...step.state, volatile: { ...step.state.volatile, commitNumber } } };
     },
   };
-  const found = violationsWith(cluster, early, "committedIsDurable", { runs: 200, lengthMax: 300, isRecovered: false });
+  const found = await violationsWith(cluster, early, "committedIsDurable", {
+    runs: 200,
+    lengthMax: 300,
+    isRecovered: false,
+  });
   expect(found).toContain("committedIsDurable");
 });

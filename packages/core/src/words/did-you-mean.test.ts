@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { didYouMean, distance } from "./did-you-mean.ts";
 
@@ -14,9 +14,9 @@ test.each([
   expect(distance(from, to)).toBe(expected);
 });
 
-test("the distance is the same in both directions, and at most the length of the longer word", () => {
+test("the distance is the same in both directions, and at most the length of the longer word", async () => {
   const word = fc.string({ unit: fc.constantFrom("a", "b", "c"), maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(word, word, (a, b) => {
       const there = distance(a, b);
       return there === distance(b, a) && there <= Math.max(a.length, b.length) && (there === 0) === (a === b);

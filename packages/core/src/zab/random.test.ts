@@ -48,13 +48,13 @@ const clusters: readonly (readonly [string, Case<Zab>])[] = [
 ];
 
 describe.each(clusters)("%s", (_name, cluster) => {
-  test("keep the properties, and deliver again once the faults end", () => {
-    demandProperties(cluster, { ...triesIn(env, 15), lengthMax: 300 });
+  test("keep the properties, and deliver again once the faults end", async () => {
+    await demandProperties(cluster, { ...triesIn(env, 15), lengthMax: 300 });
   });
 });
 
-test("the runs get somewhere", () => {
-  expect(rareSights(three, REACHED, { runs: 10, lengthMax: 1000 })).toEqual([]);
+test("the runs get somewhere", async () => {
+  expect(await rareSights(three, REACHED, { runs: 10, lengthMax: 1000 })).toEqual([]);
 });
 
 /** Events that the runs have to include, with the required average for each run. */
@@ -175,7 +175,7 @@ const faults: readonly (readonly [string, Protocol<Zab>])[] = [
   ],
 ];
 
-test.each(faults)("a violation of %s is found", (property, protocol) => {
+test.each(faults)("a violation of %s is found", async (property, protocol) => {
   const options = { runs: 400, lengthMax: 400, isRecovered: false };
-  expect(violationsWith(three, protocol, property, options)).toContain(property);
+  expect(await violationsWith(three, protocol, property, options)).toContain(property);
 });

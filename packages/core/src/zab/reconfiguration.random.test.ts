@@ -1,7 +1,7 @@
 /** Random runs in which the members change again and again, besides all other faults. */
 
 import { env } from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { triesIn } from "../conformance/random-runs.ts";
 import { demandProperties, rareSights, violationsWith } from "../conformance/total-order/runs.ts";
@@ -103,16 +103,16 @@ const cluster: RunCase<Zab> = {
   demandService: gather,
 };
 
-test("nodes that join and leave keep the properties, and deliver again once the faults end", () => {
-  demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
+test("nodes that join and leave keep the properties, and deliver again once the faults end", async () => {
+  await demandProperties(cluster, { ...triesIn(env, 60), lengthMax: 300 });
 });
 
-test("the runs include many changes, and leaders that lose their votes", () => {
+test("the runs include many changes, and leaders that lose their votes", async () => {
   const required = { changes: 1, takeOver: 0.5, commands: 30, snap: 0.5 };
-  expect(rareSights(cluster, required, { runs: 16, lengthMax: 1000 })).toEqual([]);
+  expect(await rareSights(cluster, required, { runs: 16, lengthMax: 1000 })).toEqual([]);
 });
 
-test("a node that uses a configuration after it was deleted is found", () => {
+test("a node that uses a configuration after it was deleted is found", async () => {
   const late: typeof zab = {
     ...zab,
     step(config, before, input) {
@@ -123,5 +123,5 @@ test("a node that uses a configuration after it was deleted is found", () => {
     },
   };
   const options = { runs: 100, lengthMax: 400, isRecovered: false };
-  expect(violationsWith(cluster, late, "configurationsAreLogged", options)).toContain("configurationsAreLogged");
+  expect(await violationsWith(cluster, late, "configurationsAreLogged", options)).toContain("configurationsAreLogged");
 });

@@ -1,7 +1,7 @@
 /** Data directories of members that meet in any order, are lost, and are created again. */
 
 import { randomInt } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { AdmissionError } from "./error.ts";
 import type { Standing } from "./record.ts";
@@ -116,7 +116,7 @@ describe("a lost directory", () => {
     expect([second.meet(place) !== null, place.meet(second) !== null]).toEqual([isKeptOut, isKeptOut]);
   });
 
-  test("never has a successor that takes part, whatever the order in which members meet, restart and lose their disks", () => {
+  test("never has a successor that takes part, whatever the order in which members meet, restart and lose their disks", async () => {
     const step = fc.record({
       who: fc.nat(4),
       whom: fc.nat(4),
@@ -152,7 +152,7 @@ describe("a lost directory", () => {
         expect(blank.isAdmitted).toBe(false);
       },
     );
-    fc.assert(property, { seed, numRuns: 1_000 });
+    await fc.assert(property, { seed, numRuns: 1_000 });
     expect(losses).toBeGreaterThan(200);
   });
 });

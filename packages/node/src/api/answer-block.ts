@@ -3,8 +3,6 @@
  * So if answers take much together, they get blocks that go back to the system.
  */
 
-/// <reference lib="es2024.arraybuffer" />
-
 import type { Slices } from "../store/index.ts";
 
 /** The approximate size of an answer, its number of keys, and the size of all answers that are in memory. */

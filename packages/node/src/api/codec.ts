@@ -25,6 +25,9 @@ const definitions: protobuf.INamespace = JSON.parse(
 /** The types that have been used. Most clients need few of them, and all together would take a twentieth of a member's start. */
 const used = new protobuf.Root();
 
+/** As in etcd, a name or password need not be UTF-8. */
+const ANY_TEXT = { features: { utf8_validation: "NONE" } };
+
 export type Decode<Message> = (bytes: Uint8Array) => Message;
 export type Encode<Message> = (message: Message) => Uint8Array;
 
@@ -88,7 +91,7 @@ function use(name: string): void {
   // Simple types have no definition, and those within a message come with it.
   if (definition === undefined || used.lookup(name) !== null) return;
   const scope = scopeOf(name);
-  used.define(scope).addJSON({ [name.slice(scope.length + 1)]: definition });
+  used.define(scope).addJSON({ [name.slice(scope.length + 1)]: { ...definition, options: ANY_TEXT } });
   if (!("fields" in definition)) return;
   for (const { type } of Object.values(definition.fields)) use(fullName(scope, type));
 }

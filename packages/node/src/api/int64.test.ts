@@ -1,14 +1,14 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { hexIdOf, hexIdToInt64, leaseIdOf, leaseIdToInt64, numberOf } from "./int64.ts";
 
-test("ids keep all of their 64 bits", () => {
-  fc.assert(
+test("ids keep all of their 64 bits", async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: 2n ** 63n - 1n }), (id) => {
       expect(leaseIdOf(leaseIdToInt64(String(id)))).toBe(String(id));
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (id) => {
       const hex = id.toString(16).padStart(16, "0");
       expect(hexIdOf(hexIdToInt64(hex))).toBe(hex);

@@ -1,7 +1,7 @@
 /** Keys that are encoded directly have the same encoding as with protobufjs. */
 
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { KeyValue } from "../store/types.ts";
 import { whole } from "../store/slices.ts";
@@ -26,7 +26,7 @@ const keyValue: fc.Arbitrary<KeyValue> = fc.record({
   lease: lease.map(String),
 });
 
-test("any keys, in as many slices as they take", () => {
+test("any keys, in as many slices as they take", async () => {
   const property = fc.property(fc.array(keyValue), fc.constantFrom(1, 200), (kvs, times) => {
     const many = Array.from({ length: times }, () => kvs).flat();
     const { kvs: messages } = rangeResponse({ type: "range", kvs: many, more: false, count: 0 }, { revision: 1 });
@@ -38,10 +38,10 @@ test("any keys, in as many slices as they take", () => {
     expect(ours).toMatchObject({ kvs: { length: many.length } });
     expect(whole(bytesOfKeyValues(many))).toBe(Buffer.concat([...encodedKeyValues(many)]).length);
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });
 
-test("any event, with its previous value or without", () => {
+test("any event, with its previous value or without", async () => {
   const encodeWatch = encoder<object>("etcdserverpb.WatchResponse");
   const messageOf = (kv: KeyValue) =>
     rangeResponse({ type: "range", kvs: [kv], more: false, count: 0 }, { revision: 1 }).kvs[0];
@@ -55,5 +55,5 @@ test("any event, with its previous value or without", () => {
     expect(ours).toEqual(theirs);
     expect(ours).toMatchObject({ events: { length: 1 } });
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });

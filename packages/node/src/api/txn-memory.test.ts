@@ -12,19 +12,32 @@ const field = (number: number, wireType: number, content: number[] = []) => [
   ...content,
 ];
 
-/** A condition, and then an operation that has a read and a transaction with 30 operations. */
-function requestWith(wireType: number): Uint8Array {
-  const read = field(1, wireType, [0x0a, 1, 0x6b]);
-  const inner = Array.from({ length: 30 }, () => field(3, wireType)).flat();
+/** A condition, and then an operation that is a transaction with 30 operations. Each of the three levels begins with `first`. */
+function requestWith(first: number[]): Uint8Array {
+  const inner = Array.from({ length: 30 }, () => field(3, LENGTH_DELIMITED)).flat();
+  const operation = [...first, ...field(4, LENGTH_DELIMITED, [...first, ...inner])];
   return Uint8Array.from([
-    ...field(1, wireType, [0x1a, 1, 0x6b]),
-    ...field(2, wireType, [...read, ...field(4, wireType, inner)]),
+    ...first,
+    ...field(1, LENGTH_DELIMITED, [0x1a, 1, 0x6b]),
+    ...field(2, LENGTH_DELIMITED, operation),
   ]);
 }
 
-test.each([0, 1, 3, 4, 5, 6, 7])("parts count also with the wire type %i, since the decoder takes them", (wireType) => {
-  const [odd, usual] = [requestWith(wireType), requestWith(LENGTH_DELIMITED)];
+const memoryOfParts = (request: Uint8Array) => memoryOfTxn(request, Infinity) - request.length;
+
+// Taken for a length, the second byte of each would hide the rest.
+test.each([
+  ["a number", [0x08, 100]],
+  ["8 bytes", [0x09, 100, 0, 0, 0, 0, 0, 0, 0]],
+  ["a group", [0x0b, 0x68, 0, 0x0c]],
+  ["4 bytes", [0x0d, 100, 0, 0, 0]],
+])("parts count also after %s in the field of a part, which the decoder skips", (_, skipped) => {
+  const [odd, usual] = [requestWith(skipped), requestWith([])];
   expect(decode(odd)).toEqual(decode(usual));
-  expect(memoryOfTxn(usual, Infinity)).toBeGreaterThan(100 * usual.length);
-  expect(memoryOfTxn(odd, Infinity)).toBe(memoryOfTxn(usual, Infinity));
+  expect(memoryOfParts(usual)).toBeGreaterThan(100 * usual.length);
+  expect(memoryOfParts(odd)).toBe(memoryOfParts(usual));
+});
+
+test.each([4, 6, 7])("the decoder refuses the wire type %i, at which counting ends", (wireType) => {
+  expect(() => decode(requestWith(field(1, wireType)))).toThrow("error unmarshalling request");
 });

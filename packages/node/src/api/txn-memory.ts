@@ -17,6 +17,8 @@ const [MANY_PARTS, ANSWERED_PART_BYTES] = [500, 2560];
 
 /** The first and last field of `TxnRequest`, and the last one of `RequestOp`. */
 const [COMPARE, FAILURE, REQUEST_TXN] = [1, 3, 4];
+/** The wire type of a field with a message. */
+const LENGTH_DELIMITED = 2;
 
 /**
  * The approximate memory for an encoded `TxnRequest`. It is not decoded, since that can already take too much.
@@ -44,12 +46,12 @@ function partsIn(request: Uint8Array): number {
         continue;
       }
       const tag = reader.uint32();
-      const [field, isInTxn] = [tag >>> 3, ends.length % 2 === 1];
-      if (field < 1 || field > (isInTxn ? FAILURE : REQUEST_TXN)) {
-        reader.skipType(tag & 7);
+      const [field, wireType, isInTxn] = [tag >>> 3, tag & 7, ends.length % 2 === 1];
+      // This has to skip just what the decoder skips, or parts could hide from it.
+      if (wireType !== LENGTH_DELIMITED || field < 1 || field > (isInTxn ? FAILURE : REQUEST_TXN)) {
+        reader.skipType(wireType);
         continue;
       }
-      // The decoder reads a message in each of these fields, whatever wire type the tag names.
       const length = reader.uint32();
       if (isInTxn) parts += 1;
       if (isInTxn ? field !== COMPARE : field === REQUEST_TXN) ends.push(reader.pos + length);

@@ -73,7 +73,7 @@ const WAIT_INTERVALS = 10;
 /** The additional time for the first piece. A member without data waits about 7 s for a leader before it says so. */
 const FIRST_PIECE_MS = 10_000;
 
-/** The server's name in a TLS handshake with an IP address. gRPC's client would send the address, which Node 26 refuses to do. */
+/** The server's name in a TLS handshake with an IP address. gRPC's client would send the address, which Node refuses to do. */
 const NO_NAME = "address.invalid";
 
 /** How much a member may send in one round trip. With the default of 64 KiB, a snapshot from far away would take hours. */

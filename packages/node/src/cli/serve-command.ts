@@ -2,7 +2,6 @@
 
 import { existsSync } from "node:fs";
 import { errorText } from "@quorate/core/words";
-import { startCompilingLittle } from "../compiler.ts";
 import type { NodeOptions } from "../config/options.ts";
 import { addressOf, urlOf } from "../config/urls.ts";
 import type { Address } from "../config/urls.ts";
@@ -87,7 +86,7 @@ async function startUnlessStopped(
   const starting = new AbortController();
   void stop.then(() => starting.abort());
   try {
-    return await startCompilingLittle(() => startNode(options, telemetry, starting.signal));
+    return await startNode(options, telemetry, starting.signal);
   } catch (error) {
     if (!starting.signal.aborted || error !== starting.signal.reason) throw error;
     telemetry.log.info({ reason: await stop }, "stopped");

@@ -23,10 +23,3 @@ test("a command that waits for something that never happens does not exit with 0
   expect(run("exports.ended = Promise.resolve();", "status").status).toBe(0);
   expect(run("exports.ended = new Promise(() => undefined);", "status").status).toBe(13);
 });
-
-test.runIf(process.versions.node.startsWith("20."))("only a member begins with a larger space for new objects", () => {
-  const script = `
-    const space = require("node:v8").getHeapSpaceStatistics().find(({ space_name: name }) => name === "new_space");
-    process.stdout.write(String(space.space_used_size + space.space_available_size > 3 * 1024 ** 2));`;
-  expect([run(script, "serve").stdout, run(script, "status").stdout]).toEqual(["true", "false"]);
-});

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { addressOf, isLoopback, readUrl, urlOf, withPorts } from "./urls.ts";
 
@@ -40,9 +40,9 @@ test("ports chosen by the system replace 0, by their position in the list", () =
   ]);
 });
 
-test("an address converts to a URL and back", () => {
+test("an address converts to a URL and back", async () => {
   const host = fc.oneof(fc.ipV4(), fc.constantFrom("::1", "fe80::1", "a.example"));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom("http", "https"), host, fc.integer({ min: 0, max: 65_535 }), (scheme, name, port) => {
       const url = urlOf(scheme, { host: name, port });
       expect(readUrl(url)).toEqual({ ok: true, url });

@@ -5,7 +5,7 @@ import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { crc32 } from "node:zlib";
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test } from "vitest";
 import { TAG } from "../codec-format.ts";
 import { encode } from "../codec.ts";
@@ -90,7 +90,7 @@ const beginning = fc.constantFrom(
 test("no bytes, in any pieces, cause an error or remain in memory", async () => {
   const [a, c] = await openTwo({ limits: { handshakeMs: 100, strangerMs: 100, missedPingsMax: 3 } });
   await fc.assert(
-    fc.asyncProperty(beginning, fc.array(piece, { maxLength: 6 }), fc.nat(400), async (start, pieces, cut) => {
+    fc.property(beginning, fc.array(piece, { maxLength: 6 }), fc.nat(400), async (start, pieces, cut) => {
       const all = Buffer.concat([start, ...pieces]);
       const socket = knock(a);
       socket.write(all.subarray(0, cut));
@@ -104,11 +104,11 @@ test("no bytes, in any pieces, cause an error or remain in memory", async () => 
   await expectWell(a, c);
 });
 
-test("frames are decoded unchanged, however they are divided", () => {
-  fc.assert(
+test("frames are decoded unchanged, however they are divided", async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 9_000 }), { maxLength: 6 }),
-      fc.infiniteStream(fc.integer({ min: 1, max: 5_000 })),
+      fc.iterator(fc.integer({ min: 1, max: 5_000 }), { minLength: Infinity }),
       (bodies, cuts) => {
         const all = Buffer.concat(bodies.map((some) => frameOf("message", some)));
         const reader = new FrameReader();

@@ -1,5 +1,5 @@
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { frameOf } from "./frames.ts";
 import { MessageFrames } from "./message-frames.ts";
@@ -23,12 +23,12 @@ test("a long frame is not cached", () => {
   expect(frames.frameOf(message)).not.toBe(frames.frameOf(message));
 });
 
-test("each message gets its own frame, whatever was sent before", () => {
+test("each message gets its own frame, whatever was sent before", async () => {
   const shared = [{ a: 1 }, [1], new Uint8Array([1])];
   const part = fc.oneof(fc.constantFrom<Plain>(null, 0, 1, "a", [], {}, ...shared), fc.constant<Plain>(shared));
   const list = fc.array(part, { maxLength: 3 });
   const message = fc.oneof(part, list, fc.dictionary(fc.constantFrom("a", "b"), fc.oneof(part, list)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 6 }), (messages) => {
       const frames = new MessageFrames(1_000);
       for (const of of messages) expect(frames.frameOf(of)).toEqual(frameOf("message", of));

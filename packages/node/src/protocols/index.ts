@@ -11,16 +11,7 @@ import { viewstampedReplicationRunnable } from "./viewstamped-replication.ts";
 import { zabRunnable } from "./zab.ts";
 
 export { protocolNames } from "./load.ts";
-export type {
-  AnyRunnable,
-  Follower,
-  ProtocolSetup,
-  ProtocolView,
-  Refusal,
-  Runnable,
-  Unlogged,
-  Waiting,
-} from "./runnable.ts";
+export type { Follower, ProtocolSetup, ProtocolView, Refusal, Runnable, Unlogged, Waiting } from "./runnable.ts";
 
 function any<S extends Signature>(runnable: Runnable<S>): readonly [string, AnyRunnable] {
   return [runnable.name, anyOf(runnable)];

@@ -51,7 +51,7 @@ export function issuerOf({ issuer }: X509Certificate): string {
 
 const NO_NAME = "(no name)";
 
-/** Despite its type, an empty name is undefined in Node. */
+/** Undefined for an empty name, which Node gives as "" or, despite its type, as undefined. */
 function inLine(name: string | undefined): string | undefined {
-  return name?.replaceAll("\n", ", ");
+  return name === "" ? undefined : name?.replaceAll("\n", ", ");
 }

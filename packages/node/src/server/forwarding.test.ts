@@ -2,7 +2,7 @@
 
 import { nodeId } from "@quorate/core";
 import type { NodeId } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { PeerError } from "../peers/index.ts";
 import type { PeerErrorCode } from "../peers/types.ts";
@@ -143,7 +143,7 @@ class World {
 
 test("no command is in the order twice, and every command reported as done is in it", async () => {
   await fc.assert(
-    fc.asyncProperty(acts, async (sequence) => {
+    fc.property(acts, async (sequence) => {
       const world = new World();
       for (const act of sequence) await world.act(act);
       const commands = world.order.map(({ command }) => command);

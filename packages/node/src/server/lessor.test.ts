@@ -301,7 +301,9 @@ test("the questions of a lot share one read", async () => {
   rig.elect(1);
   rig.grant("7", 1);
   let reads = 0;
-  const calls = callsOf(rig, () => Promise.resolve(void reads++));
+  const calls = callsOf(rig, async () => {
+    reads++;
+  });
   const lives = await calls.answerAll(["8", "7"].map((id) => ({ type: "renewLease", id })));
   expect([reads, lives]).toMatchObject([1, [{ life: null }, { life: { ttl: 1 } }]]);
 });

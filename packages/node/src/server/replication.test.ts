@@ -32,7 +32,9 @@ test("a read that was sent to a leader is sent to its successor at once", async 
     clock: new FakeClock(),
     commandsMax: 20,
     setup: { ...setup, voters: [self, b, c] },
-    send: (to, { type }) => void (type === "readIndex" && asked.push(to)),
+    send: (to, { type }) => {
+      if (type === "readIndex") asked.push(to);
+    },
   });
   store.begin();
   const read = store.linearize();

@@ -1,7 +1,7 @@
 /** Requests of sessions are carried out once each, whatever is repeated, in any order, and after any restore. */
 
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decode, encode } from "../codec.ts";
 import { contentOf, hashKv, range, storeMachine } from "../store/index.ts";
@@ -283,8 +283,8 @@ const acts: fc.Arbitrary<readonly Act[]> = fc.array(
 
 type Sent = { readonly command: ClientCommand; readonly key: string; readonly first: StoreResult };
 
-test("each request is carried out once, and no answer changes, for any repetitions and restores", () => {
-  fc.assert(
+test("each request is carried out once, and no answer changes, for any repetitions and restores", async () => {
+  await fc.assert(
     fc.property(acts, (sequence) => {
       const machine = new Machine();
       const clients = new Map<number, { readonly id: string; readonly sent: Sent[] }>();

@@ -213,7 +213,12 @@ test.each([
     const own: boolean[] = [];
     heard.push(own);
     store.begin();
-    return { ...QUIET_LISTENER, onApplied: (_, { type }, isOk) => void (type !== "put" && own.push(isOk)) };
+    return {
+      ...QUIET_LISTENER,
+      onApplied: (_, { type }, isOk) => {
+        if (type !== "put") own.push(isOk);
+      },
+    };
   });
   onTestFinished(() => trio.stop());
   const [leader, follower] = await trio.led();

@@ -2,7 +2,7 @@
 
 import { log } from "@quorate/core";
 import type { Log, Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Operation } from "./database.ts";
 import { LogReader } from "./log-reader.ts";
@@ -67,7 +67,7 @@ const change = fc.oneof(
   fc.record({ type: fc.constantFrom("truncate", "cut", "begin"), by: fc.oneof(fc.nat(5), fc.nat(1_500)) }),
 );
 
-test("after any changes, the records have the log, and are known", () => {
+test("after any changes, the records have the log, and are known", async () => {
   const writes = fc.array(fc.record({ changes: fc.array(change, { maxLength: 3 }), restarts: fc.boolean() }));
   const property = fc.property(writes, (sequence) => {
     const disk = new Disk();
@@ -86,7 +86,7 @@ test("after any changes, the records have the log, and are known", () => {
       if (restarts) [disk.held, entries] = [found, found.entries];
     }
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 describe("entries that are written together", () => {

@@ -32,7 +32,7 @@ export async function lockName(directory: string): Promise<Lock | null> {
   const filled = await hold(directory, name.padEnd(NAME_BYTES, "\0"));
   if (filled === null) return null;
   const short = await hold(directory, name).catch(() => null);
-  return { release: async () => void (await Promise.all([short?.release(), filled.release()])) };
+  return { release: () => Promise.all([short?.release(), filled.release()]).then(() => undefined) };
 }
 
 async function hold(directory: string, name: string): Promise<Lock | null> {

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { crc32 } from "node:zlib";
 import { log } from "@quorate/core";
 import type { Log, Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { readContents } from "./contents.ts";
 import { openDatabase } from "./database.ts";
@@ -102,7 +102,7 @@ const INITIAL: Durable = { head: null, entries: log.emptyLog(), snapshot: null }
 describe("after any changes", () => {
   test("a reopened storage holds the last state written, and nothing else", async () => {
     const steps = fc.array(fc.record({ change, reopens: fc.boolean() }), { minLength: 1, maxLength: 12 });
-    const property = fc.asyncProperty(steps, (sequence) =>
+    const property = fc.property(steps, (sequence) =>
       inFolder(async (directory) => {
         let storage = await open(directory, { sync: false });
         expect(storage.durable).toBeNull();
@@ -123,7 +123,7 @@ describe("after any changes", () => {
         expect(last.durable).toStrictEqual(state);
       }),
     );
-    await fc.assert(property, { numRuns: 60, interruptAfterTimeLimit: 30_000 });
+    await fc.assert(property, { numRuns: 60, plugins: [fc.interruptAfterTimeLimit(30_000)] });
   });
 });
 

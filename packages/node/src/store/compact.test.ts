@@ -1,6 +1,6 @@
 /** Hidden versions are removed in steps, between which commands are applied. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { isSwept, Sweeper, sweptOf } from "./compact.ts";
 import { eventsSince, hashKv, range, storeMachine } from "./index.ts";
@@ -26,7 +26,7 @@ function visible(state: StoreState) {
 
 const copyOf = (state: StoreState) => storeMachine.fromChunks(storeMachine.toChunks(state));
 
-test("no answer depends on how much is removed, or on when the store is replaced by its snapshot", () => {
+test("no answer depends on how much is removed, or on when the store is replaced by its snapshot", async () => {
   const sequences = fc.array(fc.tuple(commands, fc.nat(3), fc.nat(4)), { maxLength: 40, size: "max" });
   const property = fc.property(sequences, (sequence) => {
     let sweeper = new Sweeper();
@@ -42,7 +42,7 @@ test("no answer depends on how much is removed, or on when the store is replaced
     }
     expect(withEntries(state)).toEqual(withEntries(swept));
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
 test.each([2, 3])("a key that the first change put and deleted goes from a snapshot compacted at %i", (revision) => {

@@ -1,6 +1,6 @@
 /** Deletions of many keys are finished in steps, between which commands are applied. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isSwept, Sweeper, sweptOf } from "./compact.ts";
 import { eventsSince, hashKv, isCrowdedFor, range, sizeOf, storeMachine } from "./index.ts";
@@ -40,7 +40,7 @@ const deletions = fc.constantFrom<StoreCommand>(
 );
 const again = fc.constantFrom<StoreCommand>(txn(MANY_PUTS), put("b/7", "2", { lease: "7" }), put("b/7", "3"));
 
-test("no answer depends on how far a deletion is", () => {
+test("no answer depends on how far a deletion is", async () => {
   const some: fc.Arbitrary<StoreCommand> = fc.oneof(
     { weight: 3, arbitrary: deletions },
     { weight: 2, arbitrary: again },
@@ -69,9 +69,9 @@ test("no answer depends on how far a deletion is", () => {
     expect(visible(swept)).toBe(visible(finished));
   });
   // A sample can have few unfinished deletions by chance. This one has enough.
-  fc.assert(property, { numRuns: 8, seed: 1 });
+  await fc.assert(property, { numRuns: 8, seed: 1 });
   expect(unfinished).toBeGreaterThan(5);
-  fc.assert(property, { numRuns: 15 });
+  await fc.assert(property, { numRuns: 15 });
 });
 
 test("a few large values leave as fast as many small ones, with the same answer and events", () => {

@@ -1,6 +1,6 @@
 /** Which transactions write a key twice, compared with a simple version that compares all pairs; and the cost. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { judge, writesTwice } from "./duplicates.ts";
 import { del, get, put, txn } from "./testing/requests.ts";
@@ -54,14 +54,14 @@ describe("the result is the same as when all pairs are compared", () => {
   test.each([
     ["few keys", ["\0", "a"], 2],
     ["many keys", ["\0", "a", "b", "c", "d", "ÿ"], 4],
-  ] as const)("over %s", (_what, units, maxLength) => {
+  ] as const)("over %s", async (_what, units, maxLength) => {
     const verdicts = { true: 0, false: 0 };
     const property = fc.property(opsOver(units, maxLength), (ops) => {
       const expected = writtenBy(ops) === null;
       verdicts[`${expected}`] += 1;
       expect(writesTwice(ops)).toBe(expected);
     });
-    fc.assert(property, { numRuns: 2_000 });
+    await fc.assert(property, { numRuns: 2_000 });
     // Both results have to be frequent enough.
     expect(verdicts.true).toBeGreaterThan(200);
     expect(verdicts.false).toBeGreaterThan(200);

@@ -1,7 +1,7 @@
 /** The checksum of a store: its input, and the number of slices. */
 
 import { crc32 } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sweptOf } from "./compact.ts";
 import { hashKv, hashKvInSlices } from "./hash.ts";
@@ -27,7 +27,7 @@ function naiveHash(state: StoreState, last: number): number {
   return crc32(Buffer.from(text.join(""), "latin1"));
 }
 
-test("it is the checksum of all versions, ordered by key and revision", () => {
+test("it is the checksum of all versions, ordered by key and revision", async () => {
   const sequences = fc.array(commands, { maxLength: 40, size: "max" });
   const property = fc.property(sequences, fc.nat(25), (sequence, offset) => {
     const { state } = run(storeMachine.initial, ...sequence);
@@ -37,7 +37,7 @@ test("it is the checksum of all versions, ordered by key and revision", () => {
       compactRevision: state.compacted,
     });
   });
-  fc.assert(property, { numRuns: 300 });
+  await fc.assert(property, { numRuns: 300 });
 });
 
 function sliceCount(state: StoreState, revision: number): number {

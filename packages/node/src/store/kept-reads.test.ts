@@ -1,6 +1,6 @@
 /** A command that reads more than it was judged to read makes its changes, and its answer is dropped. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { range } from "./index.ts";
 import { KEPT_BYTES_MAX, KEPT_BYTES_MIN, KeptReads } from "./kept-reads.ts";
@@ -85,7 +85,7 @@ test.each([
   expect(slicesWith(200_000)).toBeLessThanOrEqual(slicesWith(KEPT_BYTES_MAX));
 });
 
-test("a read after the command's own changes has the same result with any limit, unless that result is beyond it", () => {
+test("a read after the command's own changes has the same result with any limit, unless that result is beyond it", async () => {
   const names = "abcdefghijkl".split("");
   const valueOf = (at: number): string => `${at % 5}`.repeat(at % 3 === 0 ? 1 : 300_000);
   const store = after(...[...names, ...names.slice(3, 8)].map((key, at) => put(key, valueOf(at))));
@@ -110,7 +110,7 @@ test("a read after the command's own changes has the same result with any limit,
     const fits = expected.kvs.reduce((sum, kv) => sum + byKey.bytesOf(kv), 0) <= bytesMax;
     expect(whole(new KeptReads(bytesMax, bytesMax / 4).range(draft, op, new Pace()))).toEqual(fits ? expected : null);
   });
-  fc.assert(property, { numRuns: 1_000 });
+  await fc.assert(property, { numRuns: 1_000 });
 });
 
 test("a transaction without changes keeps its answer", () => {

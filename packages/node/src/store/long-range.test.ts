@@ -2,7 +2,7 @@
 
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sweptOf } from "./compact.ts";
 import { keysInParts, range, rangeInSlices, storeMachine, surveyOf } from "./index.ts";
@@ -59,7 +59,7 @@ function read(stores: readonly StoreState[], op: RangeOp, bytesMax: number): Ran
   return { type: "range", kvs, more, count };
 }
 
-test("the keys are the same, whatever changes in between", () => {
+test("the keys are the same, whatever changes in between", async () => {
   const property = fc.property(some, some, fc.array(ops, { minLength: 8, maxLength: 8 }), (before, later, all) => {
     const naive = new NaiveStore();
     const first = [putsOf(0, KEYS, 1), ...before];
@@ -75,7 +75,7 @@ test("the keys are the same, whatever changes in between", () => {
       expect(JSON.stringify(answer.ok && answer.value), JSON.stringify(op)).toBe(JSON.stringify(found));
     }
   });
-  fc.assert(property, { numRuns: 12 });
+  await fc.assert(property, { numRuns: 12 });
 });
 
 /** Values in no order. */

@@ -2,7 +2,7 @@
  * Compares the store with a simple version under random commands. A failure prints a seed and the shortest failing commands.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sweptOf } from "./compact.ts";
 import { contentOf, eventsSince, hashKv, leasesOf, range, revisionOf, sizeOf, storeMachine } from "./index.ts";
@@ -62,7 +62,7 @@ function run(
   return { state, naive };
 }
 
-test("results and all kept revisions are the same", () => {
+test("results and all kept revisions are the same", async () => {
   const property = fc.property(sequences, (sequence) => {
     const { state, naive } = run(sequence);
     expect(revisionOf(state)).toBe(naive.revision);
@@ -72,10 +72,10 @@ test("results and all kept revisions are the same", () => {
       expect(answer.ok ? answer.value : answer.error).toEqual(naive.range(op));
     }
   });
-  fc.assert(property, { numRuns: 400 });
+  await fc.assert(property, { numRuns: 400 });
 });
 
-test("nothing changes where memory keeps no page", () => {
+test("nothing changes where memory keeps no page", async () => {
   const property = fc.property(sequences, fc.array(rangeOps, { minLength: 5, maxLength: 5 }), (sequence, ops) => {
     const { state, naive } = run(sequence, evict);
     expect(run(sequence).state).toEqual(state);
@@ -84,10 +84,10 @@ test("nothing changes where memory keeps no page", () => {
       expect(answer.ok ? answer.value : answer.error, JSON.stringify(op)).toEqual(naive.range(op));
     }
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
-test("any range is the same", () => {
+test("any range is the same", async () => {
   const property = fc.property(sequences, fc.array(rangeOps, { minLength: 10, maxLength: 10 }), (sequence, ops) => {
     const { state, naive } = run(sequence);
     for (const op of ops) {
@@ -97,10 +97,10 @@ test("any range is the same", () => {
       expect(storeMachine.read(state, op)).toEqual(answer);
     }
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
-test("events after the compaction are the same", () => {
+test("events after the compaction are the same", async () => {
   const property = fc.property(sequences, fc.nat(25), (sequence, offset) => {
     const { state, naive } = run(sequence);
     const from = Math.max(2, naive.compacted + 1) + offset;
@@ -111,10 +111,10 @@ test("events after the compaction are the same", () => {
     const told = [...eventsSince(state, from)].filter(({ events }) => events.length > 0);
     expect(told).toEqual(expected.slice(from).map((revision) => ({ ...revision, isLast: true })));
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
-test("leases have the keys that carry their ids", () => {
+test("leases have the keys that carry their ids", async () => {
   const property = fc.property(sequences, (sequence) => {
     const { state, naive } = run(sequence);
     const expected = ["7", "10"].filter((id) => naive.leases.has(id));
@@ -124,10 +124,10 @@ test("leases have the keys that carry their ids", () => {
       expect(leaseOf(state, id)).toEqual({ id, ttl: naive.leases.get(id), keys });
     }
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
-test("only visible versions are kept, and their size is known", () => {
+test("only visible versions are kept, and their size is known", async () => {
   const property = fc.property(sequences, (sequence) => {
     const { state, naive } = run(sequence);
     const kept = Math.max(naive.compacted, 1);
@@ -144,10 +144,10 @@ test("only visible versions are kept, and their size is known", () => {
     expect(swept.current.count + swept.history.count).toBe(versions.size);
     expect(sizeOf(swept)).toBe(sizeOf(sweptOf(storeMachine.fromChunks(storeMachine.toChunks(state)))));
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
-test("a snapshot contains the whole store, and the restored store has the same snapshot", () => {
+test("a snapshot contains the whole store, and the restored store has the same snapshot", async () => {
   const property = fc.property(sequences, sequences, (before, after) => {
     const { state } = run(before);
     const chunks = storeMachine.toChunks(state).map(contentOf);
@@ -160,10 +160,10 @@ test("a snapshot contains the whole store, and the restored store has the same s
       after.reduce((last, command, index) => storeMachine.apply(last, command, index).state, from);
     expect(withEntries(resume(copy))).toEqual(withEntries(resume(state)));
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });
 
-test("members with the same compaction have the same hash at the same revision, whatever they have applied since", () => {
+test("members with the same compaction have the same hash at the same revision, whatever they have applied since", async () => {
   const property = fc.property(sequences, sequences, (before, after) => {
     const { state } = run(before);
     const later = after
@@ -172,5 +172,5 @@ test("members with the same compaction have the same hash at the same revision, 
     expect(hashKv(later, revisionOf(state))).toEqual(hashKv(state, 0));
     if (revisionOf(later) > revisionOf(state)) expect(hashKv(later, 0)).not.toEqual(hashKv(state, 0));
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });

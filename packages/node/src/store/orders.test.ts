@@ -1,7 +1,7 @@
 /** Keys are compared in their encoded form, with the result that the decoded entry gives. */
 
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { encode, EncodedItem, isDecoded, itemsOf } from "../codec.ts";
 import { partAt } from "../pages/page.ts";
@@ -50,9 +50,9 @@ function encoded<T extends Plain>(runs: readonly (readonly T[])[]): readonly Par
   return items as readonly Part<T>[];
 }
 
-function expectSameOrder<T extends Plain, K>(order: Order<T, K>, entry: fc.Arbitrary<T>): void {
+async function expectSameOrder<T extends Plain, K>(order: Order<T, K>, entry: fc.Arbitrary<T>): Promise<void> {
   const leaf = fc.array(fc.array(entry, { minLength: 1, maxLength: 4 }), { minLength: 2, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(leaf, entry, fc.nat(), (runs, added, place) => {
       const keys = [...runs.flatMap((run) => run.map(order.keyOf)), order.keyOf(added)];
       const signs = (run: Part<T>) =>
@@ -68,13 +68,13 @@ function expectSameOrder<T extends Plain, K>(order: Order<T, K>, entry: fc.Arbit
   );
 }
 
-test("encoded versions compare as decoded ones do, also after a change of their run", () => {
-  expectSameOrder(byKey, kv);
-  expectSameOrder(byVersion, past);
+test("encoded versions compare as decoded ones do, also after a change of their run", async () => {
+  await expectSameOrder(byKey, kv);
+  await expectSameOrder(byVersion, past);
 });
 
-test("an encoded version with the same key compares by its revision, whatever comes between these fields", () => {
-  fc.assert(
+test("an encoded version with the same key compares by its revision, whatever comes between these fields", async () => {
+  await fc.assert(
     fc.property(past, past, revision, (first, entry, modRevision) => {
       const [, run = []] = encoded([[first], [entry]]);
       const difference = compareAt(byVersion, run, 0, { key: entry.kv.key, modRevision });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { range } from "./range.ts";
 import { reachOf } from "./reach.ts";
@@ -14,7 +14,7 @@ test("a large value at the end of a range counts, and one beside the range does 
   expect(ops.map((op) => reachOf(state, op) > LARGE.length)).toEqual([true, true, true, false, false]);
 });
 
-test("no range has much more than its estimate, at any revision", () => {
+test("no range has much more than its estimate, at any revision", async () => {
   const key = fc.constantFrom("a", "b", "c", "d", "e");
   const writes = fc.array(fc.tuple(key, fc.constantFrom("", "v".repeat(10_000), LARGE)), { minLength: 8 });
   const property = fc.property(writes, key, key, fc.nat(9), fc.nat(2), (some, first, end, revision, limit) => {
@@ -25,7 +25,7 @@ test("no range has much more than its estimate, at any revision", () => {
     const bytes = kvs.reduce((sum, { value }) => sum + value.length, 0);
     expect(bytes).toBeLessThanOrEqual(reachOf(state, op) + 2 * LEAF_BYTES_MAX);
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test.each([

@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { InvariantViolation } from "@quorate/core";
 import type { Plain } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { CodecError, decode, encode } from "../codec.ts";
 import { Page } from "../pages/page.ts";
@@ -58,8 +58,8 @@ describe("the pages of a snapshot", () => {
     expect(count).toBe(current.count + history.count + changes.count);
   });
 
-  test("of random stores are the same as well", () => {
-    fc.assert(
+  test("of random stores are the same as well", async () => {
+    await fc.assert(
       fc.property(fc.array(commands, { maxLength: 40 }), (some) => {
         const sent = storeMachine.toChunks(after(...some));
         expect(sent.map((chunk) => partsOf(receivedChunk(sentChunk(chunk, true))))).toEqual(sent.map(partsOf));

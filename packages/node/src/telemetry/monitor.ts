@@ -3,6 +3,7 @@
 import { createServer } from "node:http";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { errorText } from "@quorate/core/words";
 import type { Registry } from "prom-client";
@@ -57,7 +58,8 @@ export async function openMonitor(options: MonitorOptions): Promise<Monitor> {
 
 /** Otherwise Node would parse the pipelined requests of all clients in one turn. The server keeps its limits and timeouts. */
 function readInSlices(server: Server, reading: SlicedReading): void {
-  const parsers = server.listeners("connection");
+  // Node's parser takes any stream, although its type asks for a socket.
+  const parsers = server.listeners("connection") as ((stream: Duplex) => void)[];
   server.removeAllListeners("connection").on("connection", (socket: Socket) => {
     socket.on("error", () => undefined);
     const sliced = new SlicedSocket(socket, reading);

@@ -1,13 +1,13 @@
 /** Random runs of consensus protocols, for their tests: agreement, validity, integrity, and a decision once the faults end. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Consensus } from "../../consensus/index.ts";
 import type { Plain } from "../../plain/plain.ts";
 import type { Input, Protocol } from "../../protocol.ts";
 import { Cluster } from "../cluster.ts";
 import type { Calls, Member, NodeOutput } from "../cluster.ts";
 import { encode } from "../../plain/encoding.ts";
-import { demandNoFailure } from "../random-runs.ts";
+import { demandNoFailure, untilFailure } from "../random-runs.ts";
 import type { Tries } from "../random-runs.ts";
 import { arbitraryAction, arbitrarySchedule, perform } from "../schedule.ts";
 import type { Action } from "../schedule.ts";
@@ -87,24 +87,24 @@ function simulate<S extends Consensus>(of: ConsensusCase<S>, schedule: readonly 
 }
 
 /** @throws Error with a seed, the property that does not hold, and a short schedule that shows it */
-export function demandConsensus<S extends Consensus>(
+export async function demandConsensus<S extends Consensus>(
   of: ConsensusCase<S>,
   late: S["request"],
   options: Tries & { readonly lengthMax: number },
-): void {
-  demandNoFailure(consensusSchedules<S>(options.lengthMax), (schedule) => simulate(of, schedule, late), options);
+): Promise<void> {
+  await demandNoFailure(consensusSchedules<S>(options.lengthMax), (schedule) => simulate(of, schedule, late), options);
 }
 
 /** The first failure of a protocol with a fault, or null if all runs hold. */
-export function consensusFailure<S extends Consensus>(
+export async function consensusFailure<S extends Consensus>(
   protocol: Protocol<S>,
   members: readonly Member<S>[],
   late: S["request"],
   { runs, lengthMax }: { readonly runs: number; readonly lengthMax: number },
-): string | null {
+): Promise<string | null> {
   const property = fc.property(consensusSchedules<S>(lengthMax), (schedule) => {
     simulate({ protocol, members }, schedule, late);
   });
-  const { failed, errorInstance } = fc.check(property, { seed: 1996, numRuns: runs, endOnFailure: true });
+  const { failed, errorInstance } = await untilFailure(property, { seed: 1996, numRuns: runs });
   return failed ? String(errorInstance) : null;
 }

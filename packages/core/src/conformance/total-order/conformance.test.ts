@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { totalOrderFromConsensus } from "../../equivalence/index.ts";
 import { fixedLeader } from "../../fixed-leader/index.ts";
@@ -78,29 +78,31 @@ const nodes = ["a", "b"].map(nodeId);
 const pair = nodes.map((id) => ({ id, config: nodes }));
 
 /** What the check with that name says of the protocol in this cluster. */
-function failureOf<S extends Signature>(
+async function failureOf<S extends Signature>(
   protocol: TotalOrderProtocol<S>,
   members: readonly Member<S>[],
   check: string,
   { seed = 1994, numRuns = 100 }: { readonly seed?: number; readonly numRuns?: number } = {},
-): string {
+): Promise<string> {
   const checks = totalOrderConformance({ protocol, clusters: fc.constant(members) });
   try {
-    checks.find(({ name }) => name === check)?.check({ seed, numRuns, endOnFailure: true });
+    await checks.find(({ name }) => name === check)?.check({ seed, numRuns, endOnFailure: true });
     return "none";
   } catch (error) {
     return /Got error: (.*)/.exec(String(error))?.[1] ?? String(error);
   }
 }
 
-test("nodes that deliver in different orders are found", () => {
-  expect(failureOf(flood, pair, "totalOrder")).toMatch(/^stateMachineSafety does not hold: . delivers another command/);
+test("nodes that deliver in different orders are found", async () => {
+  expect(await failureOf(flood, pair, "totalOrder")).toMatch(
+    /^stateMachineSafety does not hold: . delivers another command/,
+  );
 });
 
-test("a protocol that delivers nothing is found", () => {
+test("a protocol that delivers nothing is found", async () => {
   const silent: Protocol<Flood> = { ...flood, step: (_, state) => ({ state, effects: [] }) };
-  expect(failureOf(silent, pair, "totalOrder")).toBe("none");
-  expect(failureOf(silent, pair, "progress")).toMatch(/^progress does not hold: new commands don't reach a, b/);
+  expect(await failureOf(silent, pair, "totalOrder")).toBe("none");
+  expect(await failureOf(silent, pair, "progress")).toMatch(/^progress does not hold: new commands don't reach a, b/);
 });
 
 const three = raftMembers(["a", "b", "c"]);
@@ -140,21 +142,21 @@ test.each([
     ]),
     /^linearizableReads does not hold/,
   ],
-])("%s: is found", (_, protocol, failure) => {
-  expect(failureOf(protocol, three, "progress")).toMatch(failure);
+])("%s: is found", async (_, protocol, failure) => {
+  expect(await failureOf(protocol, three, "progress")).toMatch(failure);
 });
 
-test("a forgotten vote is found", () => {
+test("a forgotten vote is found", async () => {
   const forgetful: Protocol<Raft> = {
     ...raft,
     start: (config, durable) => raft.start(config, { ...durable, votedFor: null }),
   };
-  expect(failureOf(forgetful, three, "totalOrder", { seed: 20, numRuns: 5_000 })).toMatch(
+  expect(await failureOf(forgetful, three, "totalOrder", { seed: 20, numRuns: 5_000 })).toMatch(
     /^stateMachineSafety does not hold/,
   );
 });
 
-test("a leader may tell the others by the next heartbeat what is decided", () => {
+test("a leader may tell the others by the next heartbeat what is decided", async () => {
   const late: Protocol<Raft> = {
     ...raft,
     step(config, before, input) {
@@ -164,10 +166,10 @@ test("a leader may tell the others by the next heartbeat what is decided", () =>
       return { state, effects: input.type === "timeout" ? effects : effects.filter((effect) => !isNews(effect)) };
     },
   };
-  expect(failureOf(late, three, "progress")).toBe("none");
+  expect(await failureOf(late, three, "progress")).toBe("none");
 });
 
-test("only what a node has delivered is compacted", () => {
+test("only what a node has delivered is compacted", async () => {
   const strict: Protocol<Raft> = {
     ...raft,
     step(config, state, input) {
@@ -180,12 +182,12 @@ test("only what a node has delivered is compacted", () => {
       return step;
     },
   };
-  expect(failureOf(strict, three, "totalOrder")).toBe("none");
+  expect(await failureOf(strict, three, "totalOrder")).toBe("none");
 });
 
-test("requests that are made anyway may be among a protocol's own", () => {
+test("requests that are made anyway may be among a protocol's own", async () => {
   const requests = (): fc.Arbitrary<Raft["request"]> => fc.constant({ type: "broadcast", commands: ["x"] });
   for (const { check } of totalOrderConformance({ protocol: raft, clusters: fc.constant(three), requests })) {
-    expect(() => check({ numRuns: 5 })).not.toThrow();
+    await expect(check({ numRuns: 5 })).resolves.toBeUndefined();
   }
 });

@@ -3,7 +3,7 @@
  * outside this package. Those of this package have more thorough runs, see `runs.ts`, which know their logs and leaders.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Input, NodeId, Signature } from "../../protocol.ts";
 import type { TotalOrderProtocol, TotalOrderView } from "../../total-order/index.ts";
 import { Cluster } from "../cluster.ts";
@@ -11,6 +11,7 @@ import type { Calls, Member, Node } from "../cluster.ts";
 import type { Check, Subject } from "../conformance.ts";
 import { arbitraryAction, arbitraryEvent, arbitrarySchedule, arbitraryWhich, choose, perform } from "../schedule.ts";
 import type { Action } from "../schedule.ts";
+import { assertProperty } from "../two-versions.ts";
 import { Clients } from "./clients.ts";
 import type { CommonAsked } from "./events.ts";
 import { demand } from "./subject.ts";
@@ -56,7 +57,7 @@ export function totalOrderConformance<S extends Signature>(subject: TotalOrderSu
         for (const event of events) run.act(event);
         if (isRecovered) run.recover();
       });
-      fc.assert(property, { includeErrorInReport: true, ...(parameters as fc.Parameters<[Case<S>]>) });
+      return assertProperty(property, parameters);
     };
   return [
     {

@@ -1,6 +1,6 @@
 /** The events of a cluster with a total order protocol, as plain data that fast-check generates and shrinks. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { NodeId, Signature } from "../../protocol.ts";
 import type { RequestBeyond } from "../../total-order/index.ts";
 import { arbitrarySchedule } from "../schedule.ts";

@@ -4,7 +4,7 @@
  * get there: their messages soon arrive or are lost. After the last phase all faults stop: see `phases-ending.ts`.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { NodeId, Signature, State } from "../../protocol.ts";
 import type { Envelope } from "../cluster.ts";
 import { shortFailure } from "../random-runs.ts";
@@ -64,15 +64,15 @@ const ALLOWED = { side: [0, 0, 0, 0, 1, Infinity], others: [0, 1, 1, 1, 2, Infin
  * @returns the number of commands that all runs have delivered before their endings
  * @throws Error with that seed, the property that does not hold, and a few phases that show it
  */
-export function demandInPhases<S extends Signature>(
+export async function demandInPhases<S extends Signature>(
   cases: fc.Arbitrary<PhaseCase<S>>,
   { runs, seed: given }: Tries,
-): number {
+): Promise<number> {
   const plans = fc.noBias(cases.chain((of) => arbitraryPhases(of).map((phases) => ({ of, phases }))));
-  const [first = 0] = given === null ? fc.sample(fc.noBias(fc.nat()), 1) : [given];
+  const [first = 0] = given === null ? await fc.sample(fc.noBias(fc.nat()), { numRuns: 1 }) : [given];
   let ordered = 0;
   for (let seed = first; seed < first + runs; seed++) {
-    for (const { of, phases } of fc.sample(plans, { seed, numRuns: 1 })) {
+    for (const { of, phases } of await fc.sample(plans, { seed, numRuns: 1 })) {
       try {
         ordered += runPhases(of, phases);
       } catch {

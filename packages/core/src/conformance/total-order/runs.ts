@@ -1,8 +1,8 @@
 /** Random runs of total order protocols, for their tests. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Protocol, Signature } from "../../protocol.ts";
-import { demandNoFailure } from "../random-runs.ts";
+import { demandNoFailure, untilFailure } from "../random-runs.ts";
 import type { Tries } from "../random-runs.ts";
 import { orderSchedules } from "./events.ts";
 import type { OrderEvent } from "./events.ts";
@@ -56,23 +56,26 @@ function simulate<S extends Signature>(
 }
 
 /** @throws Error with a seed, the property that does not hold, and a short schedule that shows it */
-export function demandProperties<S extends Signature>(of: RunCase<S>, options: RunsOptions & Tries): void {
+export async function demandProperties<S extends Signature>(
+  of: RunCase<S>,
+  options: RunsOptions & Tries,
+): Promise<void> {
   const { lengthMax, isRecovered = true } = options;
-  demandNoFailure(schedules(of, lengthMax), (events) => simulate(of, events, isRecovered), options);
+  await demandNoFailure(schedules(of, lengthMax), (events) => simulate(of, events, isRecovered), options);
 }
 
 /**
  * Which of the `required` events were seen too rarely, with their average number for each run; `required` has the lowest allowed
  * one. Empty if none was. The seed is fixed, since random ones could miss an event by chance.
  */
-export function rareSights<S extends Signature>(
+export async function rareSights<S extends Signature>(
   of: RunCase<S>,
   required: Readonly<Record<string, number>>,
   { runs, lengthMax }: RunsOptions,
-): readonly string[] {
+): Promise<readonly string[]> {
   const seen = new Map<string, number>();
   const see = (sight: string, count: number) => seen.set(sight, (seen.get(sight) ?? 0) + count / runs);
-  for (const events of fc.sample(schedules(of, lengthMax), { seed: 7, numRuns: runs })) {
+  for (const events of await fc.sample(schedules(of, lengthMax), { seed: 7, numRuns: runs })) {
     const { sights, ordered } = simulate(of, events, false);
     for (const [sight, count] of sights) see(sight, count);
     see("commands", ordered);
@@ -87,12 +90,12 @@ export function rareSights<S extends Signature>(
  *
  * @returns the names of all properties that were violated, and of errors; `property` is the last one if it was found
  */
-export function violationsWith<S extends Signature>(
+export async function violationsWith<S extends Signature>(
   of: RunCase<S>,
   protocol: Protocol<S>,
   property: string,
   { runs, lengthMax, isRecovered = true }: RunsOptions,
-): readonly string[] {
+): Promise<readonly string[]> {
   const faulty = { ...of, subject: { ...of.subject, protocol } };
   const found = new Set<string>();
   const isOther = (events: readonly OrderEvent<S>[]): boolean => {
@@ -100,7 +103,7 @@ export function violationsWith<S extends Signature>(
     if (violated !== null) found.add(violated);
     return violated !== property;
   };
-  fc.check(fc.property(schedules(of, lengthMax), isOther), { seed: 2014, numRuns: runs, endOnFailure: true });
+  await untilFailure(fc.property(schedules(of, lengthMax), isOther), { seed: 2014, numRuns: runs });
   return [...found];
 }
 

@@ -1,6 +1,6 @@
 /** A total order protocol as its random runs need it. */
 
-import type fc from "fast-check";
+import type * as fc from "fast-check";
 import type { Log } from "../../log/index.ts";
 import type { Plain } from "../../plain/plain.ts";
 import type { Input, NodeId, Protocol, Signature, State, Step } from "../../protocol.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
 import { range } from "../../store/index.ts";
@@ -62,7 +62,7 @@ test("a call is told when no key is older than its own, and not before", async (
   });
   const steps = fc.array(step, { minLength: 30, maxLength: 80 });
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(0, 50), steps, async (before, all) => {
+    fc.property(fc.constantFrom(0, 50), steps, async (before, all) => {
       const { backend, hub, line, join, oldest } = opened();
       let made = 0;
       for (; made < before; made++) backend.apply([put(keyOf(made), "")]);

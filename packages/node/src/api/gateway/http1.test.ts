@@ -140,7 +140,9 @@ async function mostInTurn(count: () => number, calls: number): Promise<number> {
 test("very many requests that are sent together are parsed in slices", async () => {
   const clients = await connectClients(4);
   let parsed = 0;
-  const count = (): void => void parsed++;
+  const count = (): void => {
+    parsed++;
+  };
   subscribe("http.server.request.start", count);
   onTestFinished(() => void unsubscribe("http.server.request.start", count));
   useSlowClock();

@@ -1,6 +1,6 @@
 /** Messages as JSON and back. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test, vi } from "vitest";
 import { memoryShares } from "../../memory.ts";
 import { encoder } from "../codec.ts";
@@ -154,9 +154,9 @@ test("the sources of a long answer are released when its client leaves", () => {
   expect(isReleased).toBe(true);
 });
 
-test("objects are found however their bytes arrive", () => {
+test("objects are found however their bytes arrive", async () => {
   const values = fc.array(fc.dictionary(fc.string(), fc.jsonValue()), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(values, fc.constantFrom("", "\n", " "), fc.integer({ min: 1, max: 20 }), (objects, between, size) => {
       const texts = objects.map((object) => JSON.stringify(object));
       const bytes = Buffer.from(texts.join(between));

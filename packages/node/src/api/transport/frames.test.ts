@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { unlimitedRequest } from "../testing/unlimited.ts";
 import { timeoutMsOf } from "./deadline.ts";
@@ -6,9 +6,9 @@ import { FrameReader, framed } from "./frames.ts";
 import { HpackReader } from "./h2/hpack.ts";
 import { trailersOf } from "./wire.ts";
 
-test("messages are found however their bytes arrive", () => {
+test("messages are found however their bytes arrive", async () => {
   const message = fc.uint8Array({ maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(message, { maxLength: 8 }), fc.array(fc.integer({ min: 1, max: 30 })), (messages, cuts) => {
       const bytes = Buffer.concat(messages.map(framed));
       const reader = new FrameReader(40, unlimitedRequest());
@@ -34,8 +34,8 @@ test("a message that is too large is refused before it has arrived, and so is a 
   expect(() => new FrameReader(40, unlimitedRequest()).push(Buffer.from([1, 0, 0, 0, 0]))).toThrow("compressed");
 });
 
-test("a timeout is never shorter than what the client asked for", () => {
-  fc.assert(
+test("a timeout is never shorter than what the client asked for", async () => {
+  await fc.assert(
     fc.property(fc.nat(99_999_999), fc.constantFrom("H", "M", "S", "m", "u", "n"), (count, unit) => {
       const ms = { H: 3.6e6, M: 6e4, S: 1e3, m: 1, u: 1e-3, n: 1e-6 }[unit];
       const timeout = timeoutMsOf(`${count}${unit}`);

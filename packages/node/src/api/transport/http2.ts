@@ -241,7 +241,10 @@ class GrpcServer implements Transport {
       return exchange.finish(MEMBER_FAULTS.tooManyRequests);
     }
     const giveBack = (): void => this.#callRoom.giveBack(method);
-    if (method.kind === "unary") return void new UnaryCall(work, exchange, method, context, callOptions, giveBack);
+    if (method.kind === "unary") {
+      new UnaryCall(work, exchange, method, context, callOptions, giveBack);
+      return;
+    }
     const call: StreamCall = new StreamCall(exchange, method, context, callOptions, this.#waitingRoom, () => {
       if (this.#streams.delete(call)) giveBack();
     });

@@ -20,7 +20,7 @@ test("a burst of messages is handled in order over several turns, and no more ar
     kind: "stream",
     open: () => ({ message, end: onEnd, drained: nothing, closed: nothing }),
   };
-  void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, room, nothing);
+  new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, room, nothing);
   const sent = Array.from({ length: 5_000 }, (_, at) => at % 256);
   for (const byte of sent) exchange.listener?.message(Uint8Array.of(byte));
   exchange.listener?.end(false);
@@ -40,7 +40,7 @@ test("the bursts of many streams share the room in a turn evenly", async () => {
       open: () => ({ message, end: nothing, drained: nothing, closed: nothing }),
     };
     const exchange = { pause: nothing, resume: nothing } as Exchange;
-    void new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, room, nothing);
+    new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, room, nothing);
     for (let at = 0; at < 200; at++) exchange.listener?.message(Uint8Array.of(0));
   }
   await new Promise((resolve) => setImmediate(resolve));

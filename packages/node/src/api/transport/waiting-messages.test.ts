@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
 import type { IncomingHttpHeaders } from "node:http2";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { typeOf } from "../codec.ts";
 import { serve } from "../testing/serve.ts";
@@ -15,9 +15,9 @@ const KIB = 1024;
 const REFUSED = "8 etcdserver: too many requests";
 const REQUEST = typeOf("etcdserverpb.WatchRequest");
 
-test("waiting messages come out one by one and in order, whenever they are taken", () => {
+test("waiting messages come out one by one and in order, whenever they are taken", async () => {
   const step = fc.oneof(fc.constant("take"), fc.oneof(fc.constantFrom(0, 1, 4_092, 4_093, 20_000), fc.nat(400)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300, size: "max" }), (steps) => {
       const messages = new WaitingMessages(new WaitingRoom(Infinity), () => undefined);
       const expected: Buffer[] = [];
@@ -98,12 +98,12 @@ test("a full room is emptied by an eighth", () => {
   expect(evicted).toEqual(["0", "1", "2"]);
 });
 
-test("a stream with less than 4 KiB left needs no room, whatever it had before", () => {
+test("a stream with less than 4 KiB left needs no room, whatever it had before", async () => {
   const lengths = fc.array(fc.oneof(fc.nat(40), fc.nat(5 * KIB), fc.constant(20 * KIB)), {
     maxLength: 400,
     size: "max",
   });
-  fc.assert(
+  await fc.assert(
     fc.property(lengths, fc.array(fc.nat(2 * KIB), { minLength: 1 }), (before, wanted) => {
       let bytes = 0;
       const left = wanted.filter((length) => (bytes += HEAD_BYTES + length) < 4 * KIB);

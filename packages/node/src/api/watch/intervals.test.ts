@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { IntervalTree, intervalOf } from "./intervals.ts";
 
-test("the tree finds the same intervals around a key as a search through all of them, after any additions and deletions", () => {
+test("the tree finds the same intervals around a key as a search through all of them, after any additions and deletions", async () => {
   const key = fc.string({ unit: fc.constantFrom("\0", "a", "b", "ÿ"), maxLength: 3 });
   const range = fc.record({ key, rangeEnd: fc.oneof(fc.constantFrom("", "\0"), key) });
   const action = fc.record({ type: fc.constantFrom("add", "add", "delete"), range, value: fc.nat(3) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 60 }), fc.array(key, { maxLength: 10 }), (actions, keys) => {
       const tree = new IntervalTree<number>();
       const all = new Map<string, { start: string; end: string; value: number }>();

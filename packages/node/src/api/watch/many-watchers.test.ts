@@ -97,7 +97,10 @@ test.each([10_000, 100_000])(
     const late = crowd((at) => ({ ...optionsOf(at), startRevision: 2 }), 4);
     await rig.settled();
     const long = [...early.messages, ...late.messages].flat().filter(({ length }) => length > bytes);
-    expect([long.length, new Set(long.map(({ buffer }) => buffer)).size]).toEqual([20, 2]);
+    // Short ones may be neighbours in Node's pool.
+    const inBuffers = Map.groupBy(long, ({ buffer }) => buffer).values();
+    const places = inBuffers.flatMap((some) => new Set(some.map(({ byteOffset }) => byteOffset))).toArray();
+    expect([long.length, places.length]).toEqual([20, 2]);
   },
 );
 

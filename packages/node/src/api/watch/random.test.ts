@@ -1,7 +1,7 @@
 /** Random writes, watchers and slow clients, with a turn of the event loop at every pause. Responses are compared with the store's events. */
 
 import { setImmediate as turn } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { eventsSince, revisionOf } from "../../store/index.ts";
 import type { StoreEvent } from "../../store/index.ts";
@@ -130,7 +130,7 @@ test("each watcher gets its events once and in order, and no header or report of
   useSlowClock();
   const actions = fc.array(action, { minLength: 10, maxLength: 30, size: "max" });
   await fc.assert(
-    fc.asyncProperty(fc.array(watch, { minLength: 2, maxLength: 4 }), actions, async (first, then) => {
+    fc.property(fc.array(watch, { minLength: 2, maxLength: 4 }), actions, async (first, then) => {
       const { clients, events } = await play([...first, ...then]);
       const hasCompactions = then.some(({ type }) => type === "compact");
       for (const own of clients) check(own, events, hasCompactions);

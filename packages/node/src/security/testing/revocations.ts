@@ -1,4 +1,5 @@
 import { createPrivateKey, subtle } from "node:crypto";
+// The version that selfsigned uses: npm installs two of them in a way that breaks both.
 import { X509Certificate, X509CrlGenerator } from "@peculiar/x509";
 import type { Pair } from "../fixture.ts";
 

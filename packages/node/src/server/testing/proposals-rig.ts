@@ -22,7 +22,7 @@ export class Rig {
   readonly forwarded: {
     readonly to: NodeId;
     readonly commands: readonly Addressed<string>[];
-    readonly verdict: Pending;
+    readonly verdict: PromiseWithResolvers<Verdict>;
   }[] = [];
   readonly reads: { resolve: () => void; reject: (error: Error) => void }[] = [];
   readonly proposals: Proposals<string, string>;
@@ -39,7 +39,7 @@ export class Rig {
       retryMs: 10,
       verdictMs: 100,
       forward: (to, commands) => {
-        const verdict = withResolvers();
+        const verdict = Promise.withResolvers<Verdict>();
         this.forwarded.push({ to, commands, verdict });
         return verdict.promise;
       },
@@ -66,22 +66,6 @@ export class Rig {
 }
 
 type Verdict = ForwardVerdict | { readonly type: "unsent" };
-type Pending = {
-  readonly promise: Promise<Verdict>;
-  readonly resolve: (verdict: Verdict) => void;
-  readonly reject: (error: Error) => void;
-};
-
-function withResolvers(): Pending {
-  let resolve: (verdict: Verdict) => void = () => undefined;
-  let reject: (error: Error) => void = () => undefined;
-  const promise = new Promise<Verdict>((yes, no) => {
-    resolve = yes;
-    reject = no;
-  });
-  return { promise, resolve, reject };
-}
-
 export const own = (number: number, command: string): Addressed<string> => ({ origin: "self/1", number, command });
 
 /** Waits until settled promises have been handled. */

@@ -2,7 +2,7 @@
 
 import { constants, readdirSync, readFileSync, readlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { log } from "@quorate/core";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { sizeOf } from "../database.ts";
 import type { Operation } from "../database.ts";
@@ -46,7 +46,7 @@ describe("after a crash", () => {
       minLength: 1,
       maxLength: 25,
     });
-    const property = fc.asyncProperty(steps, (sequence) =>
+    const property = fc.property(steps, (sequence) =>
       inFolder(async (directory) => {
         let storage = await open(directory, { sync: false });
         let state = EMPTY;
@@ -68,7 +68,7 @@ describe("after a crash", () => {
         expect(await durableOf(where)).toStrictEqual(state);
       }),
     );
-    await fc.assert(property, { numRuns: 25, interruptAfterTimeLimit: 40_000 });
+    await fc.assert(property, { numRuns: 25, plugins: [fc.interruptAfterTimeLimit(40_000)] });
   });
 
   test("small writes are only in the journal until it is full, and then in the database", () =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Operation } from "../database.ts";
 import { encodedBytes, encodeOperations, findOperations, operationAt } from "./operations.ts";
@@ -19,8 +19,8 @@ function decodeOperations(encoded: Buffer): readonly Operation[] | null {
   return isWhole ? found : null;
 }
 
-test("decoded operations equal the encoded ones", () => {
-  fc.assert(
+test("decoded operations equal the encoded ones", async () => {
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 8 }), (operations) => {
       expect(decodeOperations(encodeOperations(operations))).toStrictEqual(operations);
       expect(encodedBytes(operations)).toBe(encodeOperations(operations).length);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Operation } from "../database.ts";
 import { Overlay } from "./overlay.ts";
@@ -8,8 +8,8 @@ const byKey = <T>(value: fc.Arbitrary<T>): fc.Arbitrary<readonly (readonly [numb
     .uniqueArray(fc.tuple(fc.nat(20), value), { selector: ([key]) => key, maxLength: 12 })
     .map((pairs) => pairs.sort(([a], [b]) => a - b));
 
-test("each record comes once, ordered by key, and the journals' records replace the database's", () => {
-  fc.assert(
+test("each record comes once, ordered by key, and the journals' records replace the database's", async () => {
+  await fc.assert(
     fc.property(byKey(fc.nat(255)), byKey(fc.option(fc.nat(255))), fc.nat(12), (records, changes, after) => {
       const expected = new Map(records);
       const seen: [number, number][] = [];

@@ -1,6 +1,6 @@
 /** Whatever happens to a journal's file, reading it gives the written data or an error. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import {
   blankSectors,
@@ -63,8 +63,8 @@ function append(file: Buffer, number: number, entries: readonly Buffer[]): Pick<
 const files = fc.tuple(fc.array(entry, { maxLength: 6 }), someEntries).map(([a, b]) => written(a, b));
 
 describe("a journal's file", () => {
-  test("returns what was written to it, whatever an earlier journal has left there", () => {
-    fc.assert(
+  test("returns what was written to it, whatever an earlier journal has left there", async () => {
+    await fc.assert(
       fc.property(files, ({ file, number, entries }) => {
         expect(readJournal(file, number)).toStrictEqual({ entries, isTouched: entries.length > 0 });
         expect(readJournal(file, number + 2)).toStrictEqual({ entries: [], isTouched: false });
@@ -79,8 +79,8 @@ describe("a journal's file", () => {
     expect([holdsJournal(blank), holdsJournal(Buffer.alloc(5000))]).toEqual([false, false]);
   });
 
-  test("may lack any sectors of its last entry, whose write was interrupted", () => {
-    fc.assert(
+  test("may lack any sectors of its last entry, whose write was interrupted", async () => {
+    await fc.assert(
       fc.property(files, fc.array(fc.boolean(), { minLength: SECTORS, maxLength: SECTORS }), (whole, lacks) => {
         const { file, number, entries, last } = whole;
         fc.pre(entries.length > 0 && lacks.slice(0, last.count).includes(true));
@@ -94,8 +94,8 @@ describe("a journal's file", () => {
     );
   });
 
-  test("is refused if it lacks a sector of another entry", () => {
-    fc.assert(
+  test("is refused if it lacks a sector of another entry", async () => {
+    await fc.assert(
       fc.property(files, fc.nat(), (whole, which) => {
         const { file, number, last } = whole;
         fc.pre(last.from > 0);
@@ -106,8 +106,8 @@ describe("a journal's file", () => {
     );
   });
 
-  test("is refused with any bit flipped", () => {
-    fc.assert(
+  test("is refused with any bit flipped", async () => {
+    await fc.assert(
       fc.property(files, fc.nat(SECTORS * SECTOR_BYTES - 1), fc.nat(7), ({ file, number }, at, bit) => {
         file.writeUInt8(file.readUInt8(at) ^ (1 << bit), at);
         expect(() => readJournal(file, number)).toThrow(
@@ -117,8 +117,8 @@ describe("a journal's file", () => {
     );
   });
 
-  test("is refused if a sector was replaced by another", () => {
-    fc.assert(
+  test("is refused if a sector was replaced by another", async () => {
+    await fc.assert(
       fc.property(files, fc.nat(SECTORS - 1), fc.nat(SECTORS - 1), ({ file, number }, from, to) => {
         fc.pre(from !== to);
         copySector(file, file, from, to);
@@ -155,8 +155,8 @@ test("an interrupted write is left out although whole blocks before its last sec
   expect(readJournal(file, number).entries).toStrictEqual([first]);
 });
 
-test("sectors are the same in memory that was used before, and if that is too small", () => {
-  fc.assert(
+test("sectors are the same in memory that was used before, and if that is too small", async () => {
+  await fc.assert(
     fc.property(entry, (held) => {
       const room = Buffer.alloc(2 * SECTOR_BYTES, "x");
       expect(sealEntry(1, 2, 3, held, room)).toEqual(sealEntry(1, 2, 3, held, Buffer.alloc(SECTORS * SECTOR_BYTES)));

@@ -1,6 +1,6 @@
 /** Compares a store with segments to one without, which `model.test.ts` compares to a simple one. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decode, encode } from "../../codec.ts";
 import { Sweeper, sweptOf } from "../compact.ts";
@@ -54,7 +54,7 @@ const happenings = fc.array(fc.constantFrom("segment", "segment", "segment", "sw
 test.each<[string, fc.Arbitrary<StoreCommand | number>]>([
   ["commands of all kinds", commands],
   ["many versions of each key", writes],
-])("no answer depends on the segments, with %s", (_, some) => {
+])("no answer depends on the segments, with %s", async (_, some) => {
   const sequences = fc.array(fc.tuple(some, happenings), { maxLength: 200, size: "max" });
   const property = fc.property(sequences, fc.integer({ min: 1, max: 12 }), rangeOps, (sequence, count, op) => {
     const segmenter = new Segmenter({ count, bytes: Infinity, mayBegin: () => true });
@@ -75,7 +75,7 @@ test.each<[string, fc.Arbitrary<StoreCommand | number>]>([
     expect(withEntries(state)).toEqual(withEntries(plain));
     expect(sizeOf(sweptOf(state))).toBe(sizeOf(sweptOf(plain)));
   });
-  fc.assert(property, { numRuns: 100 });
+  await fc.assert(property, { numRuns: 100 });
 });
 
 test("an unfinished deletion leads to the versions of its keys in segments", () => {

@@ -1,6 +1,6 @@
 /** Random commands on few keys, so that they affect each other. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Compare, DeleteRangeOp, PutOp, RangeOp, StoreCommand, StoreOp, TxnOp } from "../types.ts";
 
 const key = fc.constantFrom("a", "b", "c", "\0", "ÿ");

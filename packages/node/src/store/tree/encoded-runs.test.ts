@@ -1,6 +1,6 @@
 /** The history, whose entries are encoded while it grows. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { encode, isDecoded, itemsOf } from "../../codec.ts";
 import { encodedEntriesOf, Page } from "../../pages/page.ts";
@@ -151,7 +151,7 @@ const steps = fc.array(
   { maxLength: 12, size: "max" },
 );
 
-test("after any changes, saves and reads, a history has the entries of an array, in valid leaves", () => {
+test("after any changes, saves and reads, a history has the entries of an array, in valid leaves", async () => {
   const property = fc.property(steps, (sequence) => {
     let tree: History = EMPTY;
     let twin: Past[] = [];
@@ -179,5 +179,5 @@ test("after any changes, saves and reads, a history has the entries of an array,
     }
     expect([...entriesFrom(byVersion, tree, FIRST)]).toEqual(sorted(twin));
   });
-  fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: 40 });
 });

@@ -1,6 +1,6 @@
 /** Trees compared with a sorted array. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { encode, isDecoded, itemsOf } from "../../codec.ts";
 import { encodedEntriesOf, Page, runsOf } from "../../pages/page.ts";
@@ -148,17 +148,17 @@ function depthOf(tree: Tree<Entry, number>, isRoot = true): number {
 }
 
 describe("after any changes", () => {
-  test("a tree has the same entries as the array, and is balanced", () => {
+  test("a tree has the same entries as the array, and is balanced", async () => {
     const property = fc.property(operations, (sequence) => {
       const { tree, twin } = run(sequence);
       expect([...entriesFrom(order, tree, 0)]).toEqual(twin);
       expect([...entriesBefore(order, tree, null)]).toEqual(twin.toReversed());
       depthOf(tree);
     });
-    fc.assert(property, { numRuns: 50 });
+    await fc.assert(property, { numRuns: 50 });
   });
 
-  test("reads give the same results as the array", () => {
+  test("reads give the same results as the array", async () => {
     const property = fc.property(operations, fc.array(fc.nat(RING), { minLength: 1, maxLength: 20 }), (all, keys) => {
       const { tree, twin } = run(all);
       for (const key of keys) {
@@ -171,10 +171,10 @@ describe("after any changes", () => {
         expect(before).toEqual(twin.filter((entry) => entry.key < key).toReversed());
       }
     });
-    fc.assert(property, { numRuns: 20 });
+    await fc.assert(property, { numRuns: 20 });
   });
 
-  test("a range of it is a tree as well", () => {
+  test("a range of it is a tree as well", async () => {
     const property = fc.property(operations, fc.nat(RING), fc.nat(RING), (sequence, from, count) => {
       const { tree, twin } = run(sequence);
       const bounds = boundsOf({ from, count });
@@ -182,20 +182,20 @@ describe("after any changes", () => {
       expect([...entriesFrom(order, part, 0)]).toEqual(twin.filter(({ key }) => isWithin(key, bounds)));
       depthOf(part);
     });
-    fc.assert(property, { numRuns: 30 });
+    await fc.assert(property, { numRuns: 30 });
   });
 
-  test("it can be split into parts and rebuilt", () => {
+  test("it can be split into parts and rebuilt", async () => {
     const property = fc.property(operations, (sequence) => {
       const { tree } = run(sequence);
       const { leaves, shape } = partsOf(tree);
       const copies = joined(leaves).map(({ runs }) => checkedLeaf(order, runs));
       expect(treeOf(order, copies, shape)).toEqual(tree);
     });
-    fc.assert(property, { numRuns: 15 });
+    await fc.assert(property, { numRuns: 15 });
   });
 
-  test("the previous version is unchanged", () => {
+  test("the previous version is unchanged", async () => {
     const property = fc.property(operations, operations, (before, after) => {
       const { tree, twin } = run(before);
       after.reduce(perform, tree);
@@ -203,7 +203,7 @@ describe("after any changes", () => {
       expect([...entriesBefore(order, tree, null)]).toEqual(twin.toReversed());
       depthOf(tree);
     });
-    fc.assert(property, { numRuns: 15 });
+    await fc.assert(property, { numRuns: 15 });
   });
 });
 
@@ -222,7 +222,7 @@ function store(tree: Tree<Entry, number>): void {
   }
 }
 
-test("changes of a few entries in stored pages, whose other runs stay encoded, give the same entries as the array", () => {
+test("changes of a few entries in stored pages, whose other runs stay encoded, give the same entries as the array", async () => {
   // Many near the beginning of a page, since the encoding of its other runs depends on the first entries.
   const places = fc.tuple(fc.nat(), fc.oneof(fc.constant(0), fc.nat(500)));
   const few = fc.array(fc.tuple(fc.constantFrom("put", "remove", "removeAll"), places, fc.nat(9)), { maxLength: 30 });
@@ -243,7 +243,7 @@ test("changes of a few entries in stored pages, whose other runs stay encoded, g
     expect([...entriesFrom(order, before, 0)]).toEqual(twin);
     depthOf(tree);
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 describe("a run that was read from the disk", () => {
@@ -288,7 +288,7 @@ describe("a run that was read from the disk", () => {
 });
 
 /** The storage limits the memory of changed pages, and counts those that they replace. */
-test("exactly those pages are reported as replaced whose entries other pages have", () => {
+test("exactly those pages are reported as replaced whose entries other pages have", async () => {
   const pagesOf = (tree: Tree<Entry, number>) => joined(partsOf(tree).leaves).filter((leaf) => leaf instanceof Page);
   const property = fc.property(operations, operations, (before, after) => {
     let { tree } = run(before);
@@ -301,7 +301,7 @@ test("exactly those pages are reported as replaced whose entries other pages hav
       expect([...pages].filter(({ isReplaced }) => isReplaced)).toEqual([]);
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 /** A tree with the keys 0, 2, 4 and so on. */

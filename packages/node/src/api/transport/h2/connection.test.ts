@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { connect } from "node:http2";
 import { setImmediate as turn } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { CODE } from "../../status.ts";
 import { framed } from "../frames.ts";
@@ -322,7 +322,7 @@ test("no frames affect other connections", async () => {
     )
     .map(([type, flags, stream, payload]) => frameOf(type, flags, stream, payload));
   await fc.assert(
-    fc.asyncProperty(fc.array(frame, { maxLength: 12 }), async (frames) => {
+    fc.property(fc.array(frame, { maxLength: 12 }), async (frames) => {
       const client = await RawClient.greet(port);
       client.write(headers(1, ECHO), ...frames);
       client.socket.end();

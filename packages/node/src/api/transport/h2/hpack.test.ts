@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import { createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FLAG, FrameCutter, PREFACE, TYPE, frameOf, settingsFrame } from "./framing.ts";
 import { blockOf, HpackReader } from "./hpack.ts";
@@ -87,8 +87,8 @@ test("an invalid block gives an error", () => {
   expect(read("828282")).toThrow("there are too many headers");
 });
 
-test("no bytes cause any other error", () => {
-  fc.assert(
+test("no bytes cause any other error", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 60 }), { maxLength: 5 }), (blocks) => {
       const reader = new HpackReader(10_000);
       try {
@@ -112,9 +112,9 @@ test("a Huffman-coded string is padded with the first bits of its end symbol, fe
   expect(() => decoded("fffffffc")).toThrow("the mark of its end");
 });
 
-test("written headers can be read again", () => {
+test("written headers can be read again", async () => {
   const text = fc.string({ unit: fc.integer({ min: 32, max: 126 }).map((code) => String.fromCharCode(code)) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(fc.constantFrom("a", "content-type", "grpc-message"), text), (fields) => {
       const entries = Object.entries(fields);
       expect([...new HpackReader(100_000).read(blockOf(entries))]).toEqual(entries);

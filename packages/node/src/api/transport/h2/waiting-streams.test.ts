@@ -19,7 +19,9 @@ test("room for one frame does not cause a search through all long answers", () =
         looks += 1;
         return 1_000_000;
       },
-      pump: () => void room--,
+      pump: () => {
+        room--;
+      },
     });
   }
   [room, looks] = [1, 0];
