@@ -28,6 +28,7 @@ const suite = (type: string): string => `
   import * as fc from "fast-check";
   const subject: Subject<any> = {
     protocol: {
+      name: "broken",
       initial: () => null,
       start: (_, durable) => ({ state: { durable, volatile: null }, effects: [] }),
       step: () => { throw new Error("Broken"); },
@@ -85,7 +86,7 @@ test.each([
   project.write("suite.mts", suite(type));
   expect(project.run("tsc", "--strict", "--noEmit", "--skipLibCheck", "suite.mts").stdout).toBe("");
   const { stdout } = project.run("node", "suite.mts");
-  expect(stdout).toMatch(new RegExp(`^${failure} totality: .*seed.*Got error: totality: it throws Error: Broken`, "m"));
+  expect(stdout).toMatch(new RegExp(`^${failure} totality: .*seed.*Got .*: totality: it throws Error: Broken`, "m"));
   expect(stdout).toContain(`${failure} reach: Error: 3 runs never show: message ping, output`);
 });
 

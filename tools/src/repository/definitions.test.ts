@@ -16,6 +16,6 @@ test("definitions that differ from the .proto files are reported and mended", ()
   expect(definitions(root)).toEqual([]);
   const written = readFileSync(join(root, "packages/node/src/api/proto/definitions.json"), "utf8");
   expect(JSON.parse(written)).toMatchObject({
-    nested: { Range: { fields: { rangeEnd: { options: { proto_name: "range_end" } } } } },
+    nested: { Range: { fields: { rangeEnd: { protoName: "range_end" } } } },
   });
 });

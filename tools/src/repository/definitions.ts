@@ -22,29 +22,9 @@ export function fixDefinitions(root: string): void {
 }
 
 function contentOf(folder: string): unknown {
-  const parse = (keepCase: boolean): protobuf.Root => {
-    const parsed = new protobuf.Root();
-    parsed.resolvePath = (_origin, target) => join(folder, target);
-    const files = readdirSync(folder).filter((file) => file.endsWith(".proto"));
-    parsed.loadSync(files, { keepCase }).resolveAll();
-    return parsed;
-  };
-  const parsed = parse(false);
-  nameFields(parsed, parse(true));
+  const parsed = new protobuf.Root();
+  parsed.resolvePath = (_origin, target) => join(folder, target);
+  parsed.loadSync(readdirSync(folder).filter((file) => file.endsWith(".proto"))).resolveAll();
   // Without fields that are undefined.
   return JSON.parse(JSON.stringify(parsed.toJSON()));
-}
-
-/** Notes the names of the `.proto` file where they differ from those in memory, since JSON has them. */
-function nameFields(inMemory: protobuf.NamespaceBase, inFile: protobuf.NamespaceBase): void {
-  for (const nested of inMemory.nestedArray) {
-    const original = inFile.get(nested.name);
-    if (nested instanceof protobuf.Type && original instanceof protobuf.Type) {
-      for (const field of nested.fieldsArray) {
-        const name = original.fieldsById[field.id]?.name;
-        if (name !== undefined && name !== field.name) field.setOption("proto_name", name);
-      }
-    }
-    if (nested instanceof protobuf.Namespace && original instanceof protobuf.Namespace) nameFields(nested, original);
-  }
 }

@@ -4,18 +4,10 @@ import { readFileSync } from "node:fs";
 // The whole package would also parse `.proto` files.
 import { errorText } from "@quorate/core/words";
 import protobuf from "protobufjs/light.js";
-import { TXN_NESTING_MAX } from "../store/index.ts";
+import { allowNesting } from "./nesting.ts";
 import { CODE, StatusError } from "./status.ts";
 
-/**
- * The maximum nesting of messages. A nested transaction takes two levels, and a response's header two more. The limit leaves
- * room for every response that the store can give, and for rejecting transactions that are slightly too deep with a clear
- * error.
- */
-export const NESTING_MAX: number = 4 * TXN_NESTING_MAX;
-
-protobuf.util.recursionLimit = NESTING_MAX;
-protobuf.Reader.recursionLimit = NESTING_MAX;
+allowNesting(protobuf);
 
 /** The content of the other files in `proto/`. `npm run fix` writes it. */
 const definitions: protobuf.INamespace = JSON.parse(

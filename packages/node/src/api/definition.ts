@@ -1,9 +1,11 @@
 /** The services' definitions for clients that use `@grpc/grpc-js`. */
 
+import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { loadPackageDefinition } from "@grpc/grpc-js";
 import type { ServiceDefinition } from "@grpc/grpc-js";
 import { loadSync } from "@grpc/proto-loader";
+import { allowNesting } from "./nesting.ts";
 
 type Definition = {
   readonly [
@@ -16,6 +18,9 @@ type Definition = {
  * digits, enums by name, and default values included.
  */
 export function loadDefinition(): Definition {
+  // The loader has its own version of protobufjs.
+  const loader = createRequire(import.meta.url).resolve("@grpc/proto-loader");
+  allowNesting(createRequire(loader)("protobufjs"));
   const directory = fileURLToPath(new URL("proto", import.meta.url));
   const loaded = loadPackageDefinition(
     loadSync(["rpc.proto", "quorate.proto"], {

@@ -1,7 +1,8 @@
 /** Messages from JSON: 64-bit integers may be strings, names may be etcd's or in camel case, and unknown fields are ignored. */
 
 import { errorText } from "@quorate/core/words";
-import { encoder, NESTING_MAX } from "../codec.ts";
+import { encoder } from "../codec.ts";
+import { NESTING_MAX } from "../nesting.ts";
 import { REQUEST_ERRORS } from "../errors.ts";
 import { int64Of } from "../int64.ts";
 import { CODE, StatusError } from "../status.ts";

@@ -1,5 +1,5 @@
 import { memoryShares } from "../../memory.ts";
-import { NESTING_MAX } from "../codec.ts";
+import { NESTING_MAX } from "../nesting.ts";
 import { REQUEST_ERRORS, fail } from "../errors.ts";
 import { CODE, StatusError } from "../status.ts";
 import type { Status } from "../status.ts";

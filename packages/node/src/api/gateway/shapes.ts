@@ -56,8 +56,8 @@ export function shapeOf(name: string): Shape {
   return shape;
 }
 
-function fieldOf({ name: key, repeated, partOf, options, type, resolvedType }: protobuf.Field): Field {
-  const name = String(options?.["proto_name"] ?? key);
+function fieldOf({ name: key, repeated, partOf, protoName, type, resolvedType }: protobuf.Field): Field {
+  const name = protoName ?? key;
   const value = valueOf(type, resolvedType);
   return { name, key, isRepeated: repeated, oneof: partOf?.name, value, omitted: omittedOf(value) };
 }

@@ -1,15 +1,8 @@
 /** A client of the API with `@grpc/grpc-js` that returns promises. */
 
-import { createRequire } from "node:module";
 import { Client, credentials, Metadata, status } from "@grpc/grpc-js";
 import type { ClientDuplexStream, ServiceError } from "@grpc/grpc-js";
-import { NESTING_MAX } from "../codec.ts";
 import { loadDefinition } from "../definition.ts";
-
-// The loader of the definition has its own protobufjs, which would refuse deep transactions before the member can.
-const { util, Reader } = createRequire(createRequire(import.meta.url).resolve("@grpc/proto-loader"))("protobufjs");
-util.recursionLimit = NESTING_MAX;
-Reader.recursionLimit = NESTING_MAX;
 
 const definition: ReturnType<typeof loadDefinition> = loadDefinition();
 
