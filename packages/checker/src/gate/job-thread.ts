@@ -23,7 +23,7 @@ let linker: Linker | null = null;
 parentPort?.on("message", (task: ThreadTask) => {
   switch (task.type) {
     case "engine":
-      enginesFor = engineSupply(engineMakerOf(task.source, task.threads));
+      enginesFor = engineSupply(engineMakerOf(task.source));
       break;
     case "modules":
       linker = task.modules === null ? null : new Linker(task.modules);

@@ -24,8 +24,8 @@ import { setUpForSearches } from "../workers/v8-settings.ts";
 
 /** A message to a thread. */
 export type ThreadTask =
-  /** The source of the engine comes first, see `engineSource`, with the number of threads. */
-  | { readonly type: "engine"; readonly source: string; readonly threads: number }
+  /** The source of the engine comes first, see `engineSource`. */
+  | { readonly type: "engine"; readonly source: string }
   /** The specs of all mutants, as plain data; null if they can't be compiled once for all. */
   | { readonly type: "modules"; readonly modules: CompiledModules | null }
   /** A job. For a mutant, also its edited module, and the models of its spec that are known to hold. */
@@ -57,8 +57,8 @@ export class Pool {
   /** @param threadsMax more are not needed */
   constructor(threadsMax: number = Number.POSITIVE_INFINITY) {
     const length = Math.min(availableParallelism(), threadsMax);
-    setUpForSearches(length);
-    this.#threads = Array.from({ length }, () => new Thread(length));
+    setUpForSearches();
+    this.#threads = Array.from({ length }, () => new Thread());
     this.#engines = engineSource().then((source) => {
       for (const thread of this.#threads) thread.useEngine(source);
     });
@@ -188,17 +188,13 @@ class Thread {
   #hasModules = false;
   /** The error that has ended it, which may come between two jobs. */
   #error: Error | null = null;
-  readonly #threads: number;
 
-  /** @param threads how many the pool has */
-  constructor(threads: number) {
-    this.#threads = threads;
-  }
+  constructor() {}
 
   /** Has to be called before the first job. */
   useEngine(source: string): void {
     this.#engine = source;
-    this.#tell({ type: "engine", source, threads: this.#threads });
+    this.#tell({ type: "engine", source });
   }
 
   /**

@@ -153,7 +153,7 @@ function run({ evaluate, isFixed }: Prepared, module: Module, path: string, requ
   fixed.add(module.exports as object);
 }
 
-/** A module's code as a function. Only for evaluated text does Node 20 use the map to the lines of the source. */
+/** A module's code as a function. For evaluated text, Node uses the map to the lines of the source. */
 function functionOf(path: string, code: string, isStrict: boolean): Evaluate {
   const names = isStrict ? PLACE : `${PLACE}, ${OLDER_PLACE}`;
   const head = `(function (module, exports, require, ${names}) {${isStrict ? `"use strict";` : ""}`;

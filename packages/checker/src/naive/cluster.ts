@@ -205,7 +205,7 @@ export function naiveCluster(
 
   /** Replaces a node's state, sends its messages, and informs the observers. */
   const placed = (state: State, id: string, { now, released }: Settled, what: What): State => {
-    // In Node 20, a record that begins with a spread and then gets further fields is very slow.
+    // A record that begins with a spread and then gets further fields can be very slow in V8.
     const event = Object.assign({}, what, { node: nodeId(id), effects: released, state: now.memory, disk: now.disk });
     const timeLeft =
       state.timeLeft === null ? null : { ...state.timeLeft, [id]: timed(state.timeLeft[id] ?? {}, released, what) };

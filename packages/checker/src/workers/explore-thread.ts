@@ -35,7 +35,7 @@ const share: Share = {
 
 try {
   const [[source], spec] = await Promise.all([once(port, "message") as Promise<[string]>, loadSpec(files)]);
-  const engines = engineSupply(engineMakerOf(source, parts))(null);
+  const engines = engineSupply(engineMakerOf(source))(null);
   const onProgress = (progress: Progress): void => post({ type: "progress", progress });
   const result = await afterUncaught(runSpec(title, spec, parameters, limits, { onProgress, engines, share }));
   post({ type: "done", result: sendable(result) });

@@ -41,7 +41,7 @@ export function isWorthAnEngine(expect: Partial<Expectation> | null): boolean {
 
 /** Makes engines that share no compiled code, for one search at a time. */
 export async function engineMaker(): Promise<() => Engine> {
-  return engineMakerOf(await engineSource(), 1);
+  return engineMakerOf(await engineSource());
 }
 
 /** Gives each large run an unused engine. All others share one: V8 compiles it sooner that way. */
@@ -76,9 +76,8 @@ async function bundledEngine(): Promise<string> {
   return `(function (require, module) {"use strict";${bundle.outputFiles[0]?.text ?? ""}\n})`;
 }
 
-/** @param searches how many run at the same time; by default, enough for all processors */
-export function engineMakerOf(source: string, searches: number = Number.POSITIVE_INFINITY): () => Engine {
-  setUpForSearches(searches);
+export function engineMakerOf(source: string): () => Engine {
+  setUpForSearches();
   const script = new Script(source, { filename: FILENAME });
   return () => {
     const module: { exports: unknown } = { exports: {} };

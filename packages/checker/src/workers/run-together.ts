@@ -34,7 +34,7 @@ export async function runTogether(
   // Ctrl-C may have come before.
   if (signal.aborted) stop();
   const progress: Progress[] = [];
-  setUpForSearches(workers);
+  setUpForSearches();
   const threads = Array.from({ length: workers }, (_, part) =>
     startThread(moduleAt("./explore-thread.ts", import.meta.url), {
       ...work,

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import { EXIT } from "../exit.ts";
 import { Workplace } from "../testing/workplace.ts";
-import { flagsForSearches, flagsForThread } from "./v8-settings.ts";
+import { flagsForThread, YOUNG_GROWTH } from "./v8-settings.ts";
 
 const OPTIONS = execFileSync(process.execPath, ["--v8-options"], { encoding: "utf8" });
 
@@ -11,14 +11,8 @@ function defaultOf(flag: string) {
   return new RegExp(`default: (--(no-)?${name}(=\\S+)?)$`, "m").exec(OPTIONS)?.[1];
 }
 
-test("with a spare processor, all that is set for busy ones has V8's default again", () => {
-  const spare = flagsForSearches(0);
-  const onlyBusy = flagsForSearches(Number.POSITIVE_INFINITY).filter((flag) => !spare.includes(flag));
-  expect(spare).toEqual(expect.arrayContaining(onlyBusy.map(defaultOf)));
-});
-
 test("the gate survives if V8's settings change at any moment", async () => {
-  const ours = [...flagsForSearches(Number.POSITIVE_INFINITY), ...flagsForThread(2 ** 40)];
+  const ours = [YOUNG_GROWTH, ...flagsForThread(2 ** 40)];
   const defaults = ours.map(defaultOf);
   expect(defaults).not.toContain(undefined);
   const at = new Workplace();

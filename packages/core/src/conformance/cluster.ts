@@ -221,7 +221,7 @@ export class Cluster<S extends Signature> {
     memory: State<S>,
     effects: readonly Effect<S>[],
   ): Persisted<S> | null {
-    // Not with a spread of `node`, which is slow on Node 20.
+    // Not with a spread of `node`, which can be slow in V8.
     const { id, config, disk, starts } = node;
     const { durable } = memory;
     const isNew = durable !== before.durable;
