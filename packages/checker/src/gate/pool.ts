@@ -189,8 +189,6 @@ class Thread {
   /** The error that has ended it, which may come between two jobs. */
   #error: Error | null = null;
 
-  constructor() {}
-
   /** Has to be called before the first job. */
   useEngine(source: string): void {
     this.#engine = source;
