@@ -41,6 +41,14 @@ export function tuneCollector(): void {
 }
 
 /**
+ * Short buffers are parts of Node's pool, and each one that waits for a client keeps all of it in memory. The limits for waiting data
+ * were measured with 8 KiB, and Node takes 64.
+ */
+export function useSmallPool(): void {
+  Buffer.poolSize = 8 * 1024;
+}
+
+/**
  * From now on, the growth of the heap depends on its size. Call it once the member serves: a start may read much in one turn, and
  * only later turns hear of collections.
  */

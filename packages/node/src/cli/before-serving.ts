@@ -4,7 +4,7 @@
  */
 
 import { createRequire } from "node:module";
-import { tuneCollector } from "../memory.ts";
+import { tuneCollector, useSmallPool } from "../memory.ts";
 
 /** Those that libraries, or Node itself, would load later. A bundler would leave out imports of them. */
 const OF_NODE = ["assert", "cluster", "dns", "http", "https", "os", "worker_threads"];
@@ -13,4 +13,5 @@ export function beforeServing(): void {
   const require = createRequire(import.meta.url);
   for (const name of OF_NODE) require(`node:${name}`);
   tuneCollector();
+  useSmallPool();
 }

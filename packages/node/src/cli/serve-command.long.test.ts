@@ -46,6 +46,18 @@ test("Node's own modules are loaded before a setting of V8 changes, or they woul
   expect((await member.ended).stdout).toContain("late: []");
 });
 
+test("a short buffer that waits keeps at most 8 KiB of Node's pool", async () => {
+  const observer = workplace.write(
+    "pool.cjs",
+    `process.on("exit", () => console.log("pool: " + Array.from({ length: 99 }, () => Buffer.allocUnsafe(999)).at(-1).buffer.byteLength));`,
+  );
+  const member = workplace.start(await words("pool"), { NODE_OPTIONS: `--require ${JSON.stringify(observer)}` });
+  await served(member);
+  member.child.kill("SIGINT");
+  // With some bytes for alignment.
+  expect(Number(/pool: (\d+)/.exec((await member.ended).stdout)?.[1])).toBeLessThan(9_000);
+});
+
 test("an idle watch is told the current revision as often as the flag says", async () => {
   const member = workplace.start(await words("progress", "--watch-progress-notify-interval", "100ms"));
   const { clients } = await served(member);

@@ -8,7 +8,9 @@ import { loadDefinition } from "../definition.ts";
 import type { ApiLimits } from "../member.ts";
 import { serve } from "../testing/serve.ts";
 import { ask, open } from "../testing/web.ts";
+import type { ArrivalRoom } from "./arrival-room.ts";
 import { framed } from "./frames.ts";
+import { PartialRequest } from "./partial-request.ts";
 
 const PUT = "/etcdserverpb.KV/Put";
 const OK = "0";
@@ -128,4 +130,10 @@ test("a stalled request is refused when another one needs its room", async () =>
   const stalled = await begin(begun);
   expect(await put(LONG_BYTES)).toBe(OK);
   expect(await stalled.status).toBe(REFUSED);
+});
+
+test("a short part has its own memory, since it would keep all of Node's pool", () => {
+  const request = new PartialRequest({} as ArrivalRoom, () => undefined);
+  request.add(Buffer.of(1, 2, 3), 5);
+  expect([[...request.bytes], request.bytes.buffer.byteLength]).toEqual([[1, 2, 3], 5]);
 });

@@ -39,7 +39,8 @@ export class PartialRequest implements Tenant {
       this.#room.hold(this, size, length);
     }
     if (size > this.#buffer.length) {
-      const larger = Buffer.allocUnsafe(size);
+      // Not from Node's pool, all of which a few bytes would keep in memory.
+      const larger = Buffer.allocUnsafeSlow(size);
       this.#buffer.copy(larger, 0, 0, this.#length);
       this.#buffer = larger;
     }

@@ -10,7 +10,8 @@ const CONTINUATIONS_MAX = 32;
 /** Gets a complete block. `isEnd` says whether the client will send nothing more on the stream. */
 type OnBlock = (stream: number, block: Buffer, isEnd: boolean) => void;
 
-type OpenBlock = { readonly stream: number; readonly isEnd: boolean; readonly pieces: Buffer[]; bytes: number };
+/** The pieces are copies outside Node's pool, so that they keep nothing else in memory. */
+type OpenBlock = { readonly stream: number; readonly isEnd: boolean; readonly pieces: Uint8Array[]; bytes: number };
 
 export class HeaderBlocks {
   readonly #bytesMax: number;
@@ -34,13 +35,13 @@ export class HeaderBlocks {
     const block = (frame.flags & FLAG.priority) === 0 ? unpacked : unpacked.subarray(PRIORITY_BYTES);
     const isEnd = (frame.flags & FLAG.endStream) !== 0;
     if ((frame.flags & FLAG.endHeaders) !== 0) return this.#onBlock(frame.stream, block, isEnd);
-    this.#open = { stream: frame.stream, isEnd, pieces: [Buffer.from(block)], bytes: block.length };
+    this.#open = { stream: frame.stream, isEnd, pieces: [new Uint8Array(block)], bytes: block.length };
   }
 
   onContinuation({ flags, stream, payload }: Frame): void {
     const open = this.#open;
     if (open === null) throw new ConnectionError(ERROR.protocol, "there is no block of headers to continue");
-    open.pieces.push(Buffer.from(payload));
+    open.pieces.push(new Uint8Array(payload));
     open.bytes += payload.length;
     // Empty pieces cost something too.
     if (open.bytes > this.#bytesMax || open.pieces.length > CONTINUATIONS_MAX) {
