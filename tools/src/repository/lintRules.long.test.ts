@@ -45,6 +45,7 @@ const IMPURE: readonly (readonly [source: string, rule: string])[] = [
   ["export const now = Date.now();", GLOBAL],
   ["export const now = new Date();", GLOBAL],
   ["export const { now } = Date;", GLOBAL],
+  ["export const now = Temporal.Now.instant();", GLOBAL],
   ["export const now = performance.now();", GLOBAL],
   ['export const today = new Intl.DateTimeFormat("en").format();', GLOBAL],
   ["export const random = Math.random();", "eslint(no-restricted-properties)"],

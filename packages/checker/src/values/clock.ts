@@ -1,3 +1,5 @@
+/// <reference lib="esnext.temporal" />
+
 /** The difference between the two clocks. It changes the year, and every smaller unit too. */
 const LATER_MS = (((367 * 24 + 1) * 60 + 1) * 60 + 1) * 1000 + 1;
 
@@ -7,9 +9,15 @@ let isRead = false;
 /** The true `Date` while another one stands in its place. */
 let replaced: DateConstructor | null = null;
 
+type Now = typeof Temporal.Now;
+
+/** Null if Node was built without it. */
+const TEMPORAL: { readonly all: { Now: Now }; readonly own: Now; readonly later: Now } | null =
+  typeof Temporal === "undefined" ? null : { all: Temporal, own: Temporal.Now, later: laterNow(Temporal.Now) };
+
 /**
- * Calls a function while `Date` shows another time. Two calls within a millisecond would agree on the time, and a function that
- * depends on it would seem pure.
+ * Calls a function while `Date` and `Temporal.Now` show another time. Two calls within a millisecond would agree on the time, and a
+ * function that depends on it would seem pure.
  */
 export function atAnotherTime<T>(call: () => T): T {
   // A function may call another one that is called twice.
@@ -17,6 +25,7 @@ export function atAnotherTime<T>(call: () => T): T {
   replaced = globalThis.Date;
   isRead = false;
   globalThis.Date = laterThan(replaced);
+  if (TEMPORAL !== null) TEMPORAL.all.Now = TEMPORAL.later;
   try {
     return call();
   } finally {
@@ -26,7 +35,9 @@ export function atAnotherTime<T>(call: () => T): T {
 
 /** Ends a call at another time. Where V8 has stopped the call, no `finally` ran in it. */
 export function restoreDate(): void {
-  if (replaced !== null) globalThis.Date = replaced;
+  if (replaced === null) return;
+  globalThis.Date = replaced;
+  if (TEMPORAL !== null) TEMPORAL.all.Now = TEMPORAL.own;
   replaced = null;
 }
 
@@ -51,4 +62,20 @@ function laterDate(own: DateConstructor): DateConstructor {
     construct: (date, given, target) => Reflect.construct(date, given.length === 0 ? [now()] : given, target) as Date,
     apply: (date) => new date(now()).toString(),
   });
+}
+
+function laterNow(own: Now): Now {
+  const instant = (): Temporal.Instant => {
+    isRead = true;
+    return own.instant().add({ milliseconds: LATER_MS });
+  };
+  const zonedDateTimeISO: Now["zonedDateTimeISO"] = (zone = own.timeZoneId()) => instant().toZonedDateTimeISO(zone);
+  return {
+    instant,
+    zonedDateTimeISO,
+    plainDateTimeISO: (zone) => zonedDateTimeISO(zone).toPlainDateTime(),
+    plainDateISO: (zone) => zonedDateTimeISO(zone).toPlainDate(),
+    plainTimeISO: (zone) => zonedDateTimeISO(zone).toPlainTime(),
+    timeZoneId: () => own.timeZoneId(),
+  };
 }

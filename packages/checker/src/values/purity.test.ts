@@ -238,6 +238,21 @@ test("a property that depends on the time is not pure, though both calls are in 
   );
 });
 
+test.each(["instant", "zonedDateTimeISO", "plainDateTimeISO", "plainDateISO", "plainTimeISO"] as const)(
+  "nor is one that depends on Temporal.Now.%s",
+  async (method) => {
+    const now = (): string => String(Temporal.Now[method]());
+    const { Now: own } = Temporal;
+    const seen: string[] = [];
+    const isFirst = (): boolean => seen.push(now()) === 1;
+    const { message } = failureOf(await run(model({ n: value(0) }, { actions: () => ({}), always: { isFirst } })));
+    expect(message).toContain("since it reads the time: ");
+    // The year, or the hour.
+    expect(seen[0]?.slice(0, 4)).not.toBe(seen[1]?.slice(0, 4));
+    expect(Temporal.Now).toBe(own);
+  },
+);
+
 test("an async property is refused, and its own error does not end the process", async () => {
   const isFine = (async () => Promise.reject(new Error("its own"))) as unknown as () => boolean;
   const { message } = failureOf(await run(model({ n: value(0) }, { actions: () => ({}), always: { isFine } })));
