@@ -1,23 +1,42 @@
 // Loads a user's spec from any folder: as a module even if package.json does not say so, and with this checker's packages if
 // the project has none of its own. The checker's modules are those that the command runs.
 import { readFileSync } from "node:fs";
-import { isBuiltin } from "node:module";
-import { dirname } from "node:path";
+import { createRequire, isBuiltin } from "node:module";
+import { dirname, extname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import { compileFunction } from "node:vm";
 import { createPathsMatcher, getTsconfig } from "get-tsconfig";
+
+const require = createRequire(import.meta.url);
 
 const isOwn = (specifier) => specifier.startsWith("@quorate/");
 const isOfProject = (url = "") => url.startsWith("file:") && !url.includes("/node_modules/");
 
-/** Syntax that only modules have: `import` or `export` at the beginning of a line. */
-const MODULE_SYNTAX =
-  /^(import\s*["'{*\w]|export\s+(default|const|let|class|function|async|type|interface)\b|export\s*[{*])/m;
+/** What is a module only if it is written as one, with esbuild's name for its language. */
+const LOADERS = { ".js": "js", ".jsx": "jsx", ".tsx": "tsx", ".cts": "ts" };
 
-/** TypeScript is always a module; JavaScript in a CommonJS project is one if it uses module syntax. */
+/** So that esbuild accepts decorators of both kinds, and leaves nothing that Node lacks. */
+const ANY_SYNTAX = { target: "node26", tsconfigRaw: { compilerOptions: { experimentalDecorators: true } } };
+
+/** `.ts` is always a module. Any other that tsx compiled to the older format would have all its exports for its default export. */
 function isModule({ url, format }) {
   if (/\.ts(\?|$)/.test(url)) return true;
   if (format === "module" || !isOfProject(url)) return false;
-  return /\.(js|cts)(\?|$)/.test(url) && MODULE_SYNTAX.test(readFileSync(fileURLToPath(url), "utf8"));
+  const path = fileURLToPath(url);
+  const loader = LOADERS[extname(path)];
+  return loader !== undefined && !isInOlderFormat(readFileSync(path, "utf8"), loader);
+}
+
+/** As Node decides it: whether the code can be the body of a function. A fault in it is reported when it is loaded. */
+function isInOlderFormat(source, loader) {
+  try {
+    compileFunction(
+      loader === "js" ? source : require("esbuild").transformSync(source, { loader, ...ANY_SYNTAX }).code,
+    );
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** The compiled modules by their sources, both as URLs. */

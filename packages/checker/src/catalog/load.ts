@@ -86,7 +86,7 @@ export async function importDefault(file: string): Promise<unknown> {
 const caught = new Set<unknown>();
 
 /**
- * Node 20 rejects a second promise if a module in the older format fails while another one imports it. Nothing can catch that, and it
+ * Node rejects a second promise if a module in the older format has failed and is imported again. Nothing can catch that, and it
  * would end the process.
  */
 function ignoreAgain(error: unknown): void {

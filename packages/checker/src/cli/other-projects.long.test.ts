@@ -32,7 +32,48 @@ test.each<readonly [string, string, string, string]>([
   expect(stdout).toContain("3 distinct states found");
 });
 
-test("a module of CommonJS that fails while a spec imports it", async () => {
+test.each([
+  ["lib.js", `var name="a",limit=7;export{name,limit as default};`],
+  ["lib.cts", `const name: string = "a", limit = 7; export { name, limit as default };`],
+  ["lib.tsx", `export const name: string = "a";\nexport default 7;`],
+  ["lib.jsx", `export const name = "a";\nexport default 7;`],
+  ["node_modules/lib/index.js", `export const name = "a";\nexport default 7;`],
+])("the default export of %s has its value in a project of CommonJS", async (file, text) => {
+  const folder = `defaults/${file.replaceAll("/", "-").replace("node_modules", "package")}`;
+  workplace.write(`${folder}/package.json`, "{}");
+  workplace.write(`${folder}/${file}`, text);
+  workplace.write(
+    `${folder}/typed.ts`,
+    `import limit, { name } from "./${file}"; console.error(name, limit);\n${imported}`,
+  );
+  const { stderr, code } = await workplace.checkIn(folder, ["run", "./typed.ts"]);
+  expect([code, stderr]).toEqual([EXIT.ok, "a 7\n"]);
+});
+
+test.each([
+  ["text.js", "exports.n = `\nexport default 1`;"],
+  ["command.js", "#!/usr/bin/env node\nexports.n = 1; return;"],
+  ["decorated.cts", "const same = (all: any) => all; @same class A {} exports.n = new A();"],
+  ["required.cts", `import os = require("node:os");\nexport = { n: os.EOL };`],
+])("%s stays CommonJS", async (file, text) => {
+  workplace.write(`stays/${file}/package.json`, "{}");
+  workplace.write(`stays/${file}/${file}`, text);
+  workplace.write(`stays/${file}/typed.ts`, `import all from "./${file}"; console.error("n" in all);\n${imported}`);
+  expect(await workplace.checkIn(`stays/${file}`, ["run", "./typed.ts"])).toMatchObject({
+    code: EXIT.ok,
+    stderr: "true\n",
+  });
+});
+
+test("a module of CommonJS that fails while two specs import it", async () => {
+  workplace.write("twice/package.json", "{}");
+  workplace.write("twice/specs/helper.cjs", `throw new Error("no way");`);
+  for (const name of "ab") workplace.write(`twice/specs/${name}/spec.ts`, `import "../helper.cjs";\n${imported}`);
+  const { stdout, stderr, code } = await workplace.checkIn("twice", []);
+  expect([code, stdout.match(/can't be loaded: Error: no way/g)?.length], stderr).toEqual([EXIT.load, 2]);
+});
+
+test("a module that fails while a spec imports it", async () => {
   workplace.write("failing/package.json", "{}");
   workplace.write("failing/helper.ts", `export const n = 1; throw new Error("no way");`);
   workplace.write("failing/typed.ts", `import { n } from "./helper.ts"; void n;\n${imported}`);
