@@ -1,5 +1,6 @@
 /** Detects a nearly full heap before V8 ends the process. */
 
+import { totalmem } from "node:os";
 import { getHeapStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
@@ -10,13 +11,21 @@ import { runInNewContext } from "node:vm";
 const USED_MAX = 0.75;
 /**
  * V8's limit includes at most this much for young objects, depending on its version; long-lived values can't use it. If the
- * user has set `--max-old-space-size`, that is the limit.
+ * user has set the size for old ones, that is the limit.
  */
 const YOUNG_BYTES_MAX = 192 * 2 ** 20;
 const SIZE = /--max[-_]old[-_]space[-_]size="?(\d+)/g;
+const PERCENTAGE = /--max[-_]old[-_]space[-_]size[-_]percentage[= ]"?([\d.]+)/g;
 const FLAGS = process.execArgv.join(" ");
 /** As for V8, the last one counts, and 0 means that none is set. */
-const MEGABYTES_SET = Number([...`${process.env["NODE_OPTIONS"] ?? ""} ${FLAGS}`.matchAll(SIZE)].at(-1)?.[1] ?? 0);
+const valueOf = (flag: RegExp): number =>
+  Number([...`${process.env["NODE_OPTIONS"] ?? ""} ${FLAGS}`.matchAll(flag)].at(-1)?.[1] ?? 0);
+/** Of the machine's memory, or the container's. It overrides the size. */
+const PERCENT_SET = valueOf(PERCENTAGE);
+const MEGABYTES_SET =
+  PERCENT_SET === 0
+    ? valueOf(SIZE)
+    : Math.floor((Math.min(totalmem(), process.constrainedMemory() || Infinity) * PERCENT_SET) / 100 / 2 ** 20);
 
 /** The share of the heap that has to be filled again before garbage is collected again, since that takes long. */
 const GROWTH = 0.02;
@@ -59,6 +68,7 @@ export function lackOfHeap(other: HeapUse): string | null {
 
 /** A flag on Node's command line overrides `NODE_OPTIONS`. */
 function adviceFor(mebibytes: number): string {
+  if (PERCENT_SET !== 0) return `raise --max-old-space-size-percentage until it gives ${mebibytes} MiB or more`;
   const how = FLAGS.match(SIZE) === null ? "set NODE_OPTIONS=" : "start Node with ";
   return `${how}--max-old-space-size=${mebibytes} or higher`;
 }

@@ -1,5 +1,6 @@
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
+import { totalmem } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -75,4 +76,12 @@ test.concurrent("a small checkpoint goes on with a smaller heap", async () => {
   const words = ["run", "large.ts", "--checkpoint", "small", "--json", "--max-depth"];
   await withHeap(4096, ...words, "2");
   expect(JSON.parse((await withHeap(512, ...words, "3")).stdout)).toMatchObject({ limit: "max-depth", distinct: 40 });
+});
+
+test.concurrent("a percentage counts instead of a size, as for Node, and the advice names it", async () => {
+  const percent = (100 * 64.5 * 2 ** 20) / Math.min(totalmem(), process.constrainedMemory() || Infinity);
+  const NODE_OPTIONS = `--max-old-space-size-percentage=${percent} --max-old-space-size=4000`;
+  const { stdout, code } = await workplace.checkIn(".", ["run", "large.ts"], { NODE_OPTIONS });
+  expect([code, stdout]).toEqual([EXIT.incomplete, expect.stringContaining("Node's heap of 64 MiB is full")]);
+  expect(stdout).toContain("raise --max-old-space-size-percentage until it gives 128 MiB or more.");
 });
