@@ -53,7 +53,7 @@ test.each([
 test.each([
   ["text.js", "exports.n = `\nexport default 1`;"],
   ["command.js", "#!/usr/bin/env node\nexports.n = 1; return;"],
-  ["decorated.cts", "const same = (all: any) => all; @same class A {} exports.n = new A();"],
+  ["decorated.cts", "const same = <T,>(all: T) => all; @same class A {} exports.n = new A();"],
   ["required.cts", `import os = require("node:os");\nexport = { n: os.EOL };`],
 ])("%s stays CommonJS", async (file, text) => {
   workplace.write(`stays/${file}/package.json`, "{}");

@@ -29,12 +29,12 @@ export function atAnotherTime<T>(call: () => T): T {
   try {
     return call();
   } finally {
-    restoreDate();
+    restoreClocks();
   }
 }
 
 /** Ends a call at another time. Where V8 has stopped the call, no `finally` ran in it. */
-export function restoreDate(): void {
+export function restoreClocks(): void {
   if (replaced === null) return;
   globalThis.Date = replaced;
   if (TEMPORAL !== null) TEMPORAL.all.Now = TEMPORAL.own;

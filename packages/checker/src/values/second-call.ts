@@ -1,7 +1,7 @@
 /** The second call of a function, which has to give the same result although the time and chance differ. */
 
 import { hasDrawn, restoreRandom, withOtherChance } from "./chance.ts";
-import { atAnotherTime, hasReadTime, restoreDate } from "./clock.ts";
+import { atAnotherTime, hasReadTime, restoreClocks } from "./clock.ts";
 
 export function callAgain<T>(call: () => T, isAsBefore: (result: T) => boolean): T {
   return atAnotherTime(() => withOtherChance(call, isAsBefore));
@@ -9,7 +9,7 @@ export function callAgain<T>(call: () => T, isAsBefore: (result: T) => boolean):
 
 /** Ends a second call that V8 has stopped. */
 export function restoreGlobals(): void {
-  restoreDate();
+  restoreClocks();
   restoreRandom();
 }
 
