@@ -35,7 +35,8 @@ function newSpaceIn(setup: string, printed: string, flags: readonly string[]): n
       largest = Math.max(largest, size());
     }
     console.log(${printed});`;
-  return printedBy(script, ...flags);
+  // While V8 waits for a thread that marks old objects, it adds pages to the space: the busier the machine, the more.
+  return printedBy(script, "--no-incremental-marking", ...flags);
 }
 
 /** The largest size in MiB. */
@@ -44,8 +45,7 @@ function newSpaceOf(setup: string, ...flags: readonly string[]): number {
 }
 
 test("the space for new objects does not grow during a start", () => {
-  // To grow is to double. V8 also adds single pages for a moment.
-  expect(newSpaceIn("tuneCollector();", "largest / first", [])).toBeLessThan(1.9);
+  expect(newSpaceIn("tuneCollector();", "largest / first", [])).toBeCloseTo(1, 1);
 });
 
 test("the space for new objects stays small, with room for the requests of many clients", () => {
@@ -68,10 +68,13 @@ test("the size that a user has set for it counts", () => {
   expect(newSpaceOf("tuneCollector(); letNewSpaceGrow(() => 0);", "--max-semi-space-size=16")).toBeGreaterThan(12);
 });
 
-/** How many full collections there are while a third of the old objects is replaced, after `action`. */
-function collectionsAfter(action: string): number {
+/**
+ * How many full collections there are while a third of the old objects is replaced, after `action`. A collection ends when V8's threads
+ * have had their turn, so the script waits for the `awaited` ones. No other begins then, since it keeps no more objects.
+ */
+function collectionsAfter(action: string, awaited = 0): number {
   const script = `
-    import { setImmediate as turn } from "node:timers/promises";
+    import { setTimeout as pause, setImmediate as turn } from "node:timers/promises";
     import { onReleased, tuneCollector } from ${JSON.stringify(MEMORY)};
     import { onFullCollection } from ${JSON.stringify(MEMORY.replace("memory", "full-collections"))};
     tuneCollector();
@@ -86,15 +89,16 @@ function collectionsAfter(action: string): number {
       if (round % 10 === 0) parts[round / 10] = part();
       await turn();
     }
-    await new Promise((resolve) => setTimeout(resolve, 50));
+    while (collections < ${awaited} && process.uptime() < 20) await pause(10);
+    for (let round = 0; round < 20; round++) await turn();
     console.log(collections);`;
-  return printedBy(script, "--expose-gc");
+  return printedBy(script, "--expose-gc", "--no-memory-reducer");
 }
 
 test("a full collection begins early, and only once, if much has become unused", () => {
   expect(collectionsAfter("")).toBe(0);
   expect(collectionsAfter("onReleased(100);")).toBe(0);
-  expect(collectionsAfter("onReleased(1e9);")).toBe(1);
+  expect(collectionsAfter("onReleased(1e9);", 1)).toBe(1);
 });
 
 test("a small heap may grow by more per cent than a large one", () => {
