@@ -74,13 +74,13 @@ function adviceFor(mebibytes: number): string {
 }
 
 function usedShare(): number {
-  return getHeapStatistics().used_heap_size / heapBytes();
+  const { used_heap_size: used, heap_size_limit: limit } = getHeapStatistics();
+  return used / heapBytes(limit);
 }
 
-/** The room for long-lived values. */
-function heapBytes(): number {
+/** The room for long-lived values. @param limit V8's own */
+function heapBytes(limit: number = getHeapStatistics().heap_size_limit): number {
   if (MEGABYTES_SET !== 0) return MEGABYTES_SET * 2 ** 20;
-  const limit = getHeapStatistics().heap_size_limit;
   return Math.max(limit - YOUNG_BYTES_MAX, limit / 2);
 }
 
