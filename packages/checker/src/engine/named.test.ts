@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { functionOf, model, setOf, value } from "../model/model.ts";
 import { run } from "../run.ts";
 import { countingCluster } from "../testing/counting.ts";
+import { lateList } from "./named.ts";
 
 /** Without the `Proxy(...)` that Node writes around some proxies. */
 const shown = (part: unknown): string =>
@@ -36,4 +37,38 @@ test("console.log shows a cluster's lists alike before and after they were read"
   const [before, after, whole] = texts;
   expect([before, whole]).toEqual([expect.stringContaining("id: 'left'"), expect.stringContaining(`nodes: ${after}`)]);
   expect(before).toBe(after);
+});
+
+const USES: { [name: string]: (list: string[]) => unknown } = {
+  freeze: (list) => [...Object.freeze(list)],
+  isFrozen: (list) => Object.isFrozen(list),
+  entries: (list) => Object.entries(list),
+  in: (list) => [0 in list, 2 in list, "map" in list],
+  descriptor: (list) => Object.getOwnPropertyDescriptor(list, "length"),
+  concat: (list) => ["a"].concat(list),
+  json: (list) => JSON.stringify(list),
+  sort: (list) => list.sort(),
+  borrowedSort: (list) => Array.prototype.sort.call(list),
+  push: (list) => list.push("d"),
+  assign: (list) => Reflect.set(list, 0, "d"),
+  delete: (list) => Reflect.deleteProperty(list, 0),
+  prototype: (list) => Reflect.setPrototypeOf(list, null),
+  thirdArgument: (list) => list.forEach((_, __, all) => all.pop()),
+  index: (list) => [list[1], list.length],
+};
+
+test.each(Object.entries(USES))("a list is like a frozen array for %s, whatever was done with it before", (_, use) => {
+  const outcomeOf = (action: typeof use, list: unknown): unknown => {
+    try {
+      return action(list as string[]);
+    } catch (error) {
+      return (error as Error).name;
+    }
+  };
+  for (const before of [() => {}, ...Object.values(USES)]) {
+    let reads = 0;
+    const list = lateList({ name: "names", read: () => (reads++ === 0 ? ["c", "b"] : ["read again"]) });
+    outcomeOf(before, list);
+    expect(outcomeOf(use, list)).toEqual(outcomeOf(use, Object.freeze(["c", "b"])));
+  }
 });

@@ -77,7 +77,7 @@ function reject(what: string, field: string, names: readonly string[], others = 
 export interface ListSource<T> {
   /** The list's name in errors. */
   readonly name: string;
-  /** All items. */
+  /** All items, in a new list. */
   read(): readonly T[];
   /** The items that satisfy a predicate, or those that don't; null if that requires reading all items. */
   select?(predicate: unknown, satisfied: boolean): readonly T[] | null;
@@ -85,149 +85,169 @@ export interface ListSource<T> {
   project?(read: unknown): readonly unknown[] | null;
   /** Why the list lacks a field, if there is more to say than a similar name; else null. */
   explain?(field: string): string | null;
-  /** Additional fields beside those of any list. */
-  readonly own?: object;
+  readonly own?: OwnFields | undefined;
+}
+
+/** Additional fields beside those of any list. */
+export interface OwnFields {
+  readonly names: readonly string[];
+  /** Undefined if it is not one of them. */
+  get(field: string | symbol): unknown;
 }
 
 /** A list in a state: an array whose items are read on first access. */
 export function lateList<T>(source: ListSource<T>): readonly T[] {
-  const items: Unread<T> = [];
-  items[INSPECT] = itemsOfThis;
-  return new Proxy<T[]>(items, new LateList(source));
+  const target: Unfilled<T> = [];
+  target[INSPECT] = itemsOfThis;
+  return new Proxy<T[]>(target, new LateList(source));
 }
 
-/** Until the items are read, `console.log` would show an empty list. */
-type Unread<T> = T[] & { [INSPECT]?: typeof itemsOfThis };
+/** Without this field, `console.log` would show an empty list. */
+type Unfilled<T> = T[] & { [INSPECT]?: typeof itemsOfThis };
 
 type Predicate<T> = readonly [predicate: (item: T, index: number, list: readonly T[]) => unknown, self?: unknown];
 
 class LateList<T> implements ProxyHandler<T[]> {
   readonly #source: ListSource<T>;
-  #isRead = false;
+  #items: readonly T[] | null = null;
 
   constructor(source: ListSource<T>) {
     this.#source = source;
   }
 
-  get(items: T[], field: string | symbol): unknown {
+  get(_: T[], field: string | symbol): unknown {
     if (field === IS_VIEW) return true;
     const { own } = this.#source;
-    if (own !== undefined && Object.hasOwn(own, field)) return Reflect.get(own, field);
-    if (!this.#isRead) {
-      const quick = this.#quick(items, field);
-      if (quick !== null) return quick;
-    }
-    const found: unknown = Reflect.get(this.#all(items), field);
+    const quick = own?.get(field) ?? (this.#items === null ? this.#quick(field) : undefined);
+    if (quick !== undefined) return quick;
+    const items = this.#all();
+    const found: unknown = Reflect.get(items, field);
     // Array methods run on the array itself, which is faster.
     if (typeof found === "function" && field !== "constructor") return found.bind(items) as unknown;
     if (found === undefined && typeof field === "string" && !PROBES.has(field) && !/^-?\d+$/.test(field)) {
       const why = this.#source.explain?.(field) ?? null;
       if (why !== null) insist(new TypeError(`${this.#source.name} has no ${field}. ${why}`));
-      reject(this.#source.name, field, [...Object.keys(own ?? {}), ...Object.getOwnPropertyNames(Array.prototype)], []);
+      reject(this.#source.name, field, [...(own?.names ?? []), ...Object.getOwnPropertyNames(Array.prototype)], []);
     }
     return found;
   }
 
-  has(items: T[], field: string | symbol): boolean {
-    return Object.hasOwn(this.#source.own ?? {}, field) || Reflect.has(this.#all(items), field);
+  has(_: T[], field: string | symbol): boolean {
+    return this.#source.own?.names.some((name) => name === field) === true || Reflect.has(this.#all(), field);
   }
 
-  ownKeys(items: T[]): (string | symbol)[] {
-    return Reflect.ownKeys(this.#all(items));
+  ownKeys(target: T[]): (string | symbol)[] {
+    return Reflect.ownKeys(this.#filled(target));
   }
 
-  getOwnPropertyDescriptor(items: T[], field: string | symbol): PropertyDescriptor | undefined {
-    return Reflect.getOwnPropertyDescriptor(this.#all(items), field);
+  getOwnPropertyDescriptor(target: T[], field: string | symbol): PropertyDescriptor | undefined {
+    return Reflect.getOwnPropertyDescriptor(this.#filled(target), field);
   }
 
-  isExtensible(items: T[]): boolean {
-    return Reflect.isExtensible(this.#all(items));
+  isExtensible(target: T[]): boolean {
+    return Reflect.isExtensible(this.#filled(target));
   }
 
-  set(items: T[], field: string | symbol, value: unknown): boolean {
-    return Reflect.set(this.#all(items), field, value);
+  preventExtensions(target: T[]): boolean {
+    return Reflect.preventExtensions(this.#filled(target));
   }
 
-  defineProperty(items: T[], field: string | symbol, descriptor: PropertyDescriptor): boolean {
-    return Reflect.defineProperty(this.#all(items), field, descriptor);
+  setPrototypeOf(target: T[], prototype: object | null): boolean {
+    return Reflect.setPrototypeOf(this.#filled(target), prototype);
   }
 
-  deleteProperty(items: T[], field: string | symbol): boolean {
-    return Reflect.deleteProperty(this.#all(items), field);
+  set(target: T[], field: string | symbol, value: unknown): boolean {
+    return Reflect.set(this.#filled(target), field, value);
   }
 
-  #all(items: T[]): T[] {
-    if (this.#isRead) return items;
-    Reflect.deleteProperty(items, INSPECT);
-    for (const item of this.#source.read()) items.push(item);
-    this.#isRead = true;
-    return Object.freeze(items) as T[];
+  defineProperty(target: T[], field: string | symbol, descriptor: PropertyDescriptor): boolean {
+    return Reflect.defineProperty(this.#filled(target), field, descriptor);
+  }
+
+  deleteProperty(target: T[], field: string | symbol): boolean {
+    return Reflect.deleteProperty(this.#filled(target), field);
+  }
+
+  #all(): readonly T[] {
+    return (this.#items ??= Object.freeze(this.#source.read()));
+  }
+
+  /** JavaScript compares most answers of a proxy with its target. To fill that is slow, and reading items does not need it. */
+  #filled(target: T[]): T[] {
+    if (!Object.isExtensible(target)) return target;
+    const items = this.#all();
+    Reflect.deleteProperty(target, INSPECT);
+    for (const item of items) target.push(item);
+    return Object.freeze(target) as T[];
   }
 
   /** The method `field` if it is one that need not read the whole list. */
-  #quick(items: T[], field: string | symbol): unknown {
-    if (field === "map" && this.#source.project !== undefined) {
-      return (...given: Parameters<T[]["map"]>) => this.#source.project?.(given[0]) ?? this.#all(items).map(...given);
+  #quick(field: string | symbol): unknown {
+    const source = this.#source;
+    if (field === "map" && source.project !== undefined) {
+      return (...given: Parameters<(readonly T[])["map"]>) => source.project?.(given[0]) ?? this.#all().map(...given);
     }
-    if (this.#source.select === undefined) return null;
-    const select = (predicate: unknown, satisfied: boolean): readonly T[] | null =>
-      this.#source.select?.(predicate, satisfied) ?? null;
+    if (source.select === undefined) return undefined;
     switch (field) {
       case "filter":
-        return (...given: Predicate<T>) => select(given[0], true) ?? this.#all(items).filter(...given);
+        return (...given: Predicate<T>) => source.select?.(given[0], true) ?? this.#all().filter(...given);
       case "find":
         return (...given: Predicate<T>) => {
-          const found = select(given[0], true);
-          return found === null ? this.#all(items).find(...given) : found[0];
+          const found = source.select?.(given[0], true) ?? null;
+          return found === null ? this.#all().find(...given) : found[0];
         };
       case "some":
         return (...given: Predicate<T>) => {
-          const found = select(given[0], true);
-          return found === null ? this.#all(items).some(...given) : found.length > 0;
+          const found = source.select?.(given[0], true) ?? null;
+          return found === null ? this.#all().some(...given) : found.length > 0;
         };
       case "every":
         return (...given: Predicate<T>) => {
-          const others = select(given[0], false);
-          return others === null ? this.#all(items).every(...given) : others.length === 0;
+          const others = source.select?.(given[0], false) ?? null;
+          return others === null ? this.#all().every(...given) : others.length === 0;
         };
       default:
-        return null;
+        return undefined;
     }
   }
 }
 
 /**
- * A copy without records and lists that read the state, so that an action may keep it.
+ * A copy without records and lists that read the state, so that an action may keep it. The same object if it has none, as most values.
  *
- * @param isPlain tells objects that are known to contain none
+ * @param known tells objects that are known to contain none
  */
-export function withoutViews(value: unknown, isPlain: (part: object) => boolean = () => false, depth = 0): unknown {
+export function withoutViews(value: unknown, known: KnownParts | null = null, depth = 0): unknown {
   // The encoding rejects cycles later.
-  if (typeof value !== "object" || value === null || depth > DEPTH_MAX || isPlain(value)) return value;
+  if (typeof value !== "object" || value === null || depth > DEPTH_MAX || known?.isGiven(value) === true) return value;
   const isView = (value as { readonly [IS_VIEW]?: true })[IS_VIEW] === true;
-  const plain = (part: unknown): unknown => withoutViews(part, isPlain, depth + 1);
-  if (Array.isArray(value)) return partsAfter(value.length, (index) => value[index] as unknown, plain, isView) ?? value;
+  if (Array.isArray(value)) return plainParts(value, isView, known, depth) ?? value;
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) return value;
   const fields = Object.keys(value);
-  const partAt = (index: number): unknown => (value as { readonly [field: string]: unknown })[fields[index] as string];
-  const parts = partsAfter(fields.length, partAt, plain, isView);
+  const given = fields.map((field) => (value as { readonly [field: string]: unknown })[field]);
+  const parts = plainParts(given, isView, known, depth);
   return parts === null ? value : Object.fromEntries(fields.map((field, index) => [field, parts[index]]));
 }
 
-/** All parts after `change`; null if it changes none, which is so for most values. @param isCopied whether to return them anyway */
-function partsAfter(
-  count: number,
-  partAt: (index: number) => unknown,
-  change: (part: unknown) => unknown,
+interface KnownParts {
+  isGiven(part: object): boolean;
+}
+
+/** All parts without views; null if none has any. @param isCopied whether to return them anyway */
+function plainParts(
+  parts: readonly unknown[],
   isCopied: boolean,
+  known: KnownParts | null,
+  depth: number,
 ): readonly unknown[] | null {
-  let parts: unknown[] | null = isCopied ? [] : null;
-  for (let index = 0; index < count; index++) {
-    const part = partAt(index);
-    const changed = change(part);
-    if (parts === null && changed !== part) parts = Array.from({ length: index }, (_, before) => partAt(before));
-    parts?.push(changed);
+  let plain: unknown[] | null = isCopied ? [] : null;
+  const { length } = parts;
+  for (let index = 0; index < length; index++) {
+    const part = parts[index];
+    const changed = withoutViews(part, known, depth + 1);
+    if (plain === null && changed !== part) plain = Array.from({ length: index }, (_, before) => parts[before]);
+    plain?.push(changed);
   }
-  return parts;
+  return plain;
 }

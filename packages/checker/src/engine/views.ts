@@ -2,6 +2,7 @@
 
 import type { Cursor } from "./frontier.ts";
 import { lateList } from "./named.ts";
+import type { OwnFields } from "./named.ts";
 import { isPlainPredicate } from "./plain-predicate.ts";
 import type { Tuples } from "./tuples.ts";
 import { SelectionRead } from "./reads.ts";
@@ -65,10 +66,8 @@ export interface Bag<T> {
  *
  * A predicate without side effects is called only once for each element, and the read is the selection. Otherwise the read is
  * the whole list.
- *
- * @param own additional fields beside those of any list
  */
-export function bagList<T>(context: ViewContext, bag: Bag<T>, own: object = {}): readonly T[] {
+export function bagList<T>(context: ViewContext, bag: Bag<T>, own?: OwnFields): readonly T[] {
   const { cursor, recorder } = context;
   const select = (satisfies: (element: number) => boolean): readonly T[] => {
     const belongsAndSatisfies = (element: number): boolean => bag.belongs(element) && satisfies(element);

@@ -1,4 +1,7 @@
 import type { Plain } from "@quorate/core";
+import type { OwnFields } from "../engine/named.ts";
+
+const NAMES = ["size", "has", "keys"];
 
 /**
  * The fields that a set variable has besides those of a list.
@@ -7,25 +10,35 @@ import type { Plain } from "@quorate/core";
  * the keys of a list are its indexes. The methods of `Set` read `size`, `has` and `keys` in this order, with no call in between, and only
  * then `keys` gives the items.
  */
-export function setFields(items: () => readonly Plain[], contains: (item: Plain) => boolean): object {
-  let last: "size" | "size, has" | null = null;
-  const has = (item: Plain): boolean => {
-    last = null;
-    return contains(item);
-  };
-  return {
-    get size() {
-      last = "size";
-      return items().length;
-    },
-    get has() {
-      last = last === "size" ? "size, has" : null;
-      return has;
-    },
-    get keys() {
-      const isForSet = last === "size, has";
-      last = null;
-      return () => (isForSet ? items().values() : Array.from(items()).keys());
-    },
-  };
+export class SetFields implements OwnFields {
+  readonly names: readonly string[] = NAMES;
+  readonly #items: () => readonly Plain[];
+  readonly #has: (item: Plain) => boolean;
+  #last: "size" | "size, has" | null = null;
+
+  constructor(items: () => readonly Plain[], contains: (item: Plain) => boolean) {
+    this.#items = items;
+    this.#has = (item) => {
+      this.#last = null;
+      return contains(item);
+    };
+  }
+
+  get(field: string | symbol): unknown {
+    switch (field) {
+      case "size":
+        this.#last = "size";
+        return this.#items().length;
+      case "has":
+        this.#last = this.#last === "size" ? "size, has" : null;
+        return this.#has;
+      case "keys": {
+        const isForSet = this.#last === "size, has";
+        this.#last = null;
+        return () => (isForSet ? this.#items().values() : Array.from(this.#items()).keys());
+      }
+      default:
+        return undefined;
+    }
+  }
 }

@@ -38,7 +38,6 @@ export class Updates {
   /** An action's result, after the checks. */
   checked(next: Next<Variables>): readonly PlainUpdate[] {
     if (next === undefined) return [];
-    const isGiven = (part: object): boolean => this.#recorder.isGiven(part);
     const updates = Array.isArray(next)
       ? (next as readonly Update<Variables>[]).map(checkedItem)
       : [checkedRecord(next as Update<Variables>, "", "undefined, an update or a list of updates")];
@@ -46,7 +45,7 @@ export class Updates {
       Object.fromEntries(
         Object.entries(update).map(([name, change]): [string, unknown] => [
           name,
-          this.#plainChange(name, withoutViews(change, isGiven)),
+          this.#plainChange(name, withoutViews(change, this.#recorder)),
         ]),
       ),
     );

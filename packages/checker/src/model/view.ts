@@ -11,7 +11,7 @@ import type { ViewContext } from "../engine/views.ts";
 import { copyOf } from "../values/copy.ts";
 import type { Layout } from "./layout.ts";
 import type { ModelState, Variables } from "./model.ts";
-import { setFields } from "./set-fields.ts";
+import { SetFields } from "./set-fields.ts";
 
 /** By slot, the values that all functions share. */
 export function givenSlots(layout: Layout, recorder: Recorder): readonly GivenValues<unknown>[] {
@@ -83,7 +83,7 @@ function setOf(name: string, layout: Layout, tuples: Tuples, context: ViewContex
       value: (element) => recorder.give(elements.value(element).item),
       encoding: (element) => elements.encoding(element),
     },
-    setFields(() => set, has),
+    new SetFields(() => set, has),
   );
   return set;
 }

@@ -2,7 +2,7 @@
 
 import type { Plain } from "@quorate/core";
 import type { Domains, FullState, Model, ModelState, PlainSet, Update, Variables } from "../model/model.ts";
-import { setFields } from "../model/set-fields.ts";
+import { SetFields } from "../model/set-fields.ts";
 import { asYielded } from "../model/yielded.ts";
 import { encode } from "../values/encode.ts";
 import type { NaiveSystem, NaiveTask, NaiveTransition } from "./explore.ts";
@@ -94,9 +94,8 @@ function viewOf(variables: ModelVariables, state: State): ModelState<Variables> 
 function plainSet(items: readonly Plain[]): PlainSet<Plain> {
   const has = (item: Plain): boolean => items.some((other) => encode(other) === encode(item));
   const list = [...items];
-  const fields = Object.getOwnPropertyDescriptors(setFields(() => items, has));
-  for (const [name, field] of Object.entries(fields))
-    Object.defineProperty(list, name, { ...field, enumerable: false });
+  const own = new SetFields(() => items, has);
+  for (const name of own.names) Object.defineProperty(list, name, { get: () => own.get(name), configurable: true });
   return list as readonly Plain[] as PlainSet<Plain>;
 }
 
