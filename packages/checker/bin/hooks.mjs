@@ -21,18 +21,23 @@ const ANY_SYNTAX = { target: "node26", tsconfigRaw: { compilerOptions: { experim
 /** `.ts` is always a module. Any other that tsx compiled to the older format would have all its exports for its default export. */
 function isModule({ url, format }) {
   if (/\.ts(\?|$)/.test(url)) return true;
-  if (format === "module" || !isOfProject(url)) return false;
+  if (format === "module" || !url.startsWith("file:")) return false;
   const path = fileURLToPath(url);
   const loader = LOADERS[extname(path)];
-  return loader !== undefined && !isInOlderFormat(readFileSync(path, "utf8"), loader);
+  if (loader === undefined) return false;
+  const source = readFileSync(path, "utf8");
+  // Packages have many files, and only those with exports are worth parsing.
+  return (isOfProject(url) || /\bexport\b/.test(source)) && !isInOlderFormat(source, loader);
 }
 
-/** As Node decides it: whether the code can be the body of a function. A fault in it is reported when it is loaded. */
+/**
+ * As Node decides it: whether the code can be the body of a function. But tsx gives `import.meta` to both formats. A fault in the
+ * code is reported when it is loaded.
+ */
 function isInOlderFormat(source, loader) {
   try {
-    compileFunction(
-      loader === "js" ? source : require("esbuild").transformSync(source, { loader, ...ANY_SYNTAX }).code,
-    );
+    const code = loader === "js" ? source : require("esbuild").transformSync(source, { loader, ...ANY_SYNTAX }).code;
+    compileFunction(code.replaceAll("import.meta", "meta"));
     return true;
   } catch {
     return false;

@@ -26,6 +26,7 @@ test.each<readonly [string, string, string, string]>([
 ])("%s", async (name, type, file, text) => {
   const folder = `projects/${name}`;
   workplace.write(`${folder}/package.json`, JSON.stringify({ type }));
+  workplace.write(`${folder}/node_modules/old/package.json`, `{ "type": "commonjs" }`);
   workplace.write(`${folder}/${file}`, text);
   const { stdout, stderr, code } = await workplace.checkIn(folder, ["run", `./${file}`]);
   expect([code, stderr]).toEqual([EXIT.ok, ""]);
@@ -37,10 +38,14 @@ test.each([
   ["lib.cts", `const name: string = "a", limit = 7; export { name, limit as default };`],
   ["lib.tsx", `export const name: string = "a";\nexport default 7;`],
   ["lib.jsx", `export const name = "a";\nexport default 7;`],
-  ["node_modules/lib/index.js", `export const name = "a";\nexport default 7;`],
+  ...["lib/index.js", "lib/index.jsx", "lib/index.tsx", "old/index.js"].map((file) => [
+    `node_modules/${file}`,
+    `export const name = "a";\nexport default 7;`,
+  ]),
 ])("the default export of %s has its value in a project of CommonJS", async (file, text) => {
   const folder = `defaults/${file.replaceAll("/", "-").replace("node_modules", "package")}`;
   workplace.write(`${folder}/package.json`, "{}");
+  workplace.write(`${folder}/node_modules/old/package.json`, `{ "type": "commonjs" }`);
   workplace.write(`${folder}/${file}`, text);
   workplace.write(
     `${folder}/typed.ts`,
@@ -53,6 +58,8 @@ test.each([
 test.each([
   ["text.js", "exports.n = `\nexport default 1`;"],
   ["command.js", "#!/usr/bin/env node\nexports.n = 1; return;"],
+  ["meta.js", "exports.n = import.meta.url;"],
+  ["meta.cts", "const n: string = import.meta.dirname; module.exports = { n };"],
   ["decorated.cts", "const same = <T,>(all: T) => all; @same class A {} exports.n = new A();"],
   ["required.cts", `import os = require("node:os");\nexport = { n: os.EOL };`],
 ])("%s stays CommonJS", async (file, text) => {
