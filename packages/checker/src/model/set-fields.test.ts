@@ -40,11 +40,24 @@ test("otherwise its keys are its indexes, as in any list", async () => {
     [...set.keys()],
     set.size > 0 && set.has("b") && [...set.keys()],
     new Set(["b"]).isSubsetOf(set) && [...set.keys()],
+    set.size > 0 && typeof set.has === "function" && [...set.keys()],
+    set.size > 0 && typeof set.has === "function" && set.keys().toArray(),
   ];
-  for (const result of await resultsOf(read))
-    expect(result).toEqual([
-      [0, 1],
-      [0, 1],
-      [0, 1],
-    ]);
+  for (const result of await resultsOf(read)) expect(result).toEqual(Array.from({ length: 5 }, () => [0, 1]));
+});
+
+test("a method of Set never misses an equal record, whichever set is larger", async () => {
+  const withBanned = (...ids: readonly number[]) => {
+    const banned = new Set(ids.map((id) => ({ id })));
+    const variables = { admitted: setOf([{ id: 0 }]) };
+    return run(
+      model(variables, {
+        actions: () => ({}),
+        deadlock: "allowed",
+        always: { noneBanned: (s) => banned.isDisjointFrom(s.admitted) },
+      }),
+    );
+  };
+  expect((await withBanned(0)).verdict).toBe("violated");
+  expect((await withBanned(0, 1)).failure?.error.message).toContain("would compare records or lists by identity");
 });

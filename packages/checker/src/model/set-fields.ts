@@ -1,5 +1,6 @@
 import type { Plain } from "@quorate/core";
 import type { OwnFields } from "../engine/named.ts";
+import { insist } from "../values/purity.ts";
 
 const NAMES = ["size", "has", "keys"];
 
@@ -7,8 +8,8 @@ const NAMES = ["size", "has", "keys"];
  * The fields that a set variable has besides those of a list.
  *
  * With `size` and `has`, JavaScript takes it for a set, as in `banned.isDisjointFrom(s.admitted)`, and expects the items from `keys`. But
- * the keys of a list are its indexes. The methods of `Set` read `size`, `has` and `keys` in this order, with no call in between, and only
- * then `keys` gives the items.
+ * the keys of a list are its indexes. The methods of `Set` read `size`, `has` and `keys` in this order, with no call in between. Only
+ * then `keys` may give the items, see `keysOrItems`.
  */
 export class SetFields implements OwnFields {
   readonly names: readonly string[] = NAMES;
@@ -35,10 +36,33 @@ export class SetFields implements OwnFields {
       case "keys": {
         const isForSet = this.#last === "size, has";
         this.#last = null;
-        return () => (isForSet ? this.#items().values() : Array.from(this.#items()).keys());
+        return () => (isForSet ? keysOrItems([...this.#items()]) : [...this.#items()].keys());
       }
       default:
         return undefined;
     }
   }
+}
+
+/**
+ * Other code may read the same fields in that order. But the methods of `Set` call `next` themselves, and get the items. Loops and the
+ * methods of iterators get the indexes.
+ */
+function keysOrItems(items: readonly Plain[]): Iterator<Plain> {
+  const [indexes, values] = [items.keys(), items.values()];
+  return new Proxy(indexes, {
+    get: (_, field) => {
+      if (field === "next") refuseRecords(items);
+      const source = field === "next" ? values : indexes;
+      const found: unknown = Reflect.get(source, field);
+      return typeof found === "function" ? (found.bind(source) as unknown) : found;
+    },
+  });
+}
+
+/** A method of `Set` would compare records by content or by identity, depending on which set is larger. */
+function refuseRecords(items: readonly Plain[]): void {
+  if (items.every((item) => typeof item !== "object" || item === null)) return;
+  const advice = "Use the set variable's own has, as in banned.every((item) => !s.admitted.has(item))";
+  insist(new TypeError(`a method of Set would compare records or lists by identity. ${advice}`));
 }
