@@ -39,6 +39,12 @@ test("console.log shows a cluster's lists alike before and after they were read"
   expect(before).toBe(after);
 });
 
+test("a list that was read shows its items also in a failed assertion", () => {
+  const list = lateList({ name: "ids", read: () => [7, 9] });
+  expect(list.length).toBe(2);
+  expect(inspect(list, { customInspect: false })).toMatch(/\[ 7, 9 \]/);
+});
+
 const USES: { [name: string]: (list: string[]) => unknown } = {
   freeze: (list) => [...Object.freeze(list)],
   isFrozen: (list) => Object.isFrozen(list),

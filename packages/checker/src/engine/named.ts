@@ -77,7 +77,7 @@ function reject(what: string, field: string, names: readonly string[], others = 
 export interface ListSource<T> {
   /** The list's name in errors. */
   readonly name: string;
-  /** All items, in a new list. */
+  /** All items. */
   read(): readonly T[];
   /** The items that satisfy a predicate, or those that don't; null if that requires reading all items. */
   select?(predicate: unknown, satisfied: boolean): readonly T[] | null;
@@ -97,31 +97,30 @@ export interface OwnFields {
 
 /** A list in a state: an array whose items are read on first access. */
 export function lateList<T>(source: ListSource<T>): readonly T[] {
-  const target: Unfilled<T> = [];
-  target[INSPECT] = itemsOfThis;
-  return new Proxy<T[]>(target, new LateList(source));
+  const items: Unread<T> = [];
+  items[INSPECT] = itemsOfThis;
+  return new Proxy<T[]>(items, new LateList(source));
 }
 
-/** Without this field, `console.log` would show an empty list. */
-type Unfilled<T> = T[] & { [INSPECT]?: typeof itemsOfThis };
+/** Until the items are read, `console.log` would show an empty list. */
+type Unread<T> = T[] & { [INSPECT]?: typeof itemsOfThis };
 
 type Predicate<T> = readonly [predicate: (item: T, index: number, list: readonly T[]) => unknown, self?: unknown];
 
 class LateList<T> implements ProxyHandler<T[]> {
   readonly #source: ListSource<T>;
-  #items: readonly T[] | null = null;
+  #isRead = false;
 
   constructor(source: ListSource<T>) {
     this.#source = source;
   }
 
-  get(_: T[], field: string | symbol): unknown {
+  get(items: T[], field: string | symbol): unknown {
     if (field === IS_VIEW) return true;
     const { own } = this.#source;
-    const quick = own?.get(field) ?? (this.#items === null ? this.#quick(field) : undefined);
+    const quick = own?.get(field) ?? (this.#isRead ? undefined : this.#quick(items, field));
     if (quick !== undefined) return quick;
-    const items = this.#all();
-    const found: unknown = Reflect.get(items, field);
+    const found: unknown = Reflect.get(this.#all(items), field);
     // Array methods run on the array itself, which is faster.
     if (typeof found === "function" && field !== "constructor") return found.bind(items) as unknown;
     if (found === undefined && typeof field === "string" && !PROBES.has(field) && !/^-?\d+$/.test(field)) {
@@ -132,79 +131,74 @@ class LateList<T> implements ProxyHandler<T[]> {
     return found;
   }
 
-  has(_: T[], field: string | symbol): boolean {
-    return this.#source.own?.names.some((name) => name === field) === true || Reflect.has(this.#all(), field);
+  has(items: T[], field: string | symbol): boolean {
+    return this.#source.own?.names.some((name) => name === field) === true || Reflect.has(this.#all(items), field);
   }
 
-  ownKeys(target: T[]): (string | symbol)[] {
-    return Reflect.ownKeys(this.#filled(target));
+  ownKeys(items: T[]): (string | symbol)[] {
+    return Reflect.ownKeys(this.#all(items));
   }
 
-  getOwnPropertyDescriptor(target: T[], field: string | symbol): PropertyDescriptor | undefined {
-    return Reflect.getOwnPropertyDescriptor(this.#filled(target), field);
+  getOwnPropertyDescriptor(items: T[], field: string | symbol): PropertyDescriptor | undefined {
+    return Reflect.getOwnPropertyDescriptor(this.#all(items), field);
   }
 
-  isExtensible(target: T[]): boolean {
-    return Reflect.isExtensible(this.#filled(target));
+  isExtensible(items: T[]): boolean {
+    return Reflect.isExtensible(this.#all(items));
   }
 
-  preventExtensions(target: T[]): boolean {
-    return Reflect.preventExtensions(this.#filled(target));
+  preventExtensions(items: T[]): boolean {
+    return Reflect.preventExtensions(this.#all(items));
   }
 
-  setPrototypeOf(target: T[], prototype: object | null): boolean {
-    return Reflect.setPrototypeOf(this.#filled(target), prototype);
+  setPrototypeOf(items: T[], prototype: object | null): boolean {
+    return Reflect.setPrototypeOf(this.#all(items), prototype);
   }
 
-  set(target: T[], field: string | symbol, value: unknown): boolean {
-    return Reflect.set(this.#filled(target), field, value);
+  set(items: T[], field: string | symbol, value: unknown): boolean {
+    return Reflect.set(this.#all(items), field, value);
   }
 
-  defineProperty(target: T[], field: string | symbol, descriptor: PropertyDescriptor): boolean {
-    return Reflect.defineProperty(this.#filled(target), field, descriptor);
+  defineProperty(items: T[], field: string | symbol, descriptor: PropertyDescriptor): boolean {
+    return Reflect.defineProperty(this.#all(items), field, descriptor);
   }
 
-  deleteProperty(target: T[], field: string | symbol): boolean {
-    return Reflect.deleteProperty(this.#filled(target), field);
+  deleteProperty(items: T[], field: string | symbol): boolean {
+    return Reflect.deleteProperty(this.#all(items), field);
   }
 
-  #all(): readonly T[] {
-    return (this.#items ??= Object.freeze(this.#source.read()));
-  }
-
-  /** JavaScript compares most answers of a proxy with its target. To fill that is slow, and reading items does not need it. */
-  #filled(target: T[]): T[] {
-    if (!Object.isExtensible(target)) return target;
-    const items = this.#all();
-    Reflect.deleteProperty(target, INSPECT);
-    for (const item of items) target.push(item);
-    return Object.freeze(target) as T[];
+  #all(items: T[]): T[] {
+    if (this.#isRead) return items;
+    Reflect.deleteProperty(items, INSPECT);
+    for (const item of this.#source.read()) items.push(item);
+    this.#isRead = true;
+    return Object.freeze(items) as T[];
   }
 
   /** The method `field` if it is one that need not read the whole list. */
-  #quick(field: string | symbol): unknown {
+  #quick(items: T[], field: string | symbol): unknown {
     const source = this.#source;
     if (field === "map" && source.project !== undefined) {
-      return (...given: Parameters<(readonly T[])["map"]>) => source.project?.(given[0]) ?? this.#all().map(...given);
+      return (...given: Parameters<T[]["map"]>) => source.project?.(given[0]) ?? this.#all(items).map(...given);
     }
     if (source.select === undefined) return undefined;
     switch (field) {
       case "filter":
-        return (...given: Predicate<T>) => source.select?.(given[0], true) ?? this.#all().filter(...given);
+        return (...given: Predicate<T>) => source.select?.(given[0], true) ?? this.#all(items).filter(...given);
       case "find":
         return (...given: Predicate<T>) => {
           const found = source.select?.(given[0], true) ?? null;
-          return found === null ? this.#all().find(...given) : found[0];
+          return found === null ? this.#all(items).find(...given) : found[0];
         };
       case "some":
         return (...given: Predicate<T>) => {
           const found = source.select?.(given[0], true) ?? null;
-          return found === null ? this.#all().some(...given) : found.length > 0;
+          return found === null ? this.#all(items).some(...given) : found.length > 0;
         };
       case "every":
         return (...given: Predicate<T>) => {
           const others = source.select?.(given[0], false) ?? null;
-          return others === null ? this.#all().every(...given) : others.length === 0;
+          return others === null ? this.#all(items).every(...given) : others.length === 0;
         };
       default:
         return undefined;
