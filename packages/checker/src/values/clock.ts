@@ -1,7 +1,7 @@
 /// <reference lib="esnext.temporal" />
 
-/** The difference between the two clocks. It changes the year, and every smaller unit too. */
-const LATER_MS = (((367 * 24 + 1) * 60 + 1) * 60 + 1) * 1000 + 1;
+/** The difference between the two clocks. It changes the year and every smaller unit, also where summer time begins or ends. */
+const LATER_MS = (((410 * 24 + 5) * 60 + 7) * 60 + 7) * 1000 + 1;
 
 /** Whether the last call at another time has read it. */
 let isRead = false;
