@@ -15,7 +15,7 @@ const USED_MAX = 0.75;
  */
 const YOUNG_BYTES_MAX = 192 * 2 ** 20;
 const SIZE = /--max[-_]old[-_]space[-_]size="?(\d+)/g;
-const PERCENTAGE = /--max[-_]old[-_]space[-_]size[-_]percentage[= ]"?([\d.]+)/g;
+const PERCENTAGE = /--max[-_]old[-_]space[-_]size[-_]percentage[= ]"?([\d.]+(?:[eE][-+]?\d+)?)/g;
 const FLAGS = process.execArgv.join(" ");
 /** As for V8, the last one counts, and 0 means that none is set. */
 const valueOf = (flag: RegExp): number =>

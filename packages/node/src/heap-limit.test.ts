@@ -38,6 +38,7 @@ test("a variable that was set after the start can't raise the limit", () => {
 test("a percentage comes before a size, and is of the container's memory", () => {
   const constrained = vi.spyOn(process, "constrainedMemory").mockReturnValue(400 * MIB);
   expect(sizeWith("--max-old-space-size-percentage 50", "--max-old-space-size=100")).toBe(200);
+  expect(sizeWith("--max-old-space-size-percentage=250e-1")).toBe(100);
   constrained.mockReturnValue(0);
   expect(sizeWith("--max-old-space-size-percentage=0.5")).toBe(Math.min(LIMIT, Math.floor(totalmem() / 200 / MIB)));
 });

@@ -38,7 +38,8 @@ function flagValue(name: string): number {
     .join(" ")
     .replaceAll("_", "-")
     .replaceAll('"', "");
-  return Number([...words.matchAll(new RegExp(`--${name}[= ]([\\d.]+)`, "g"))].at(-1)?.[1] ?? 0);
+  const flag = new RegExp(`--${name}[= ]([\\d.]+(?:[eE][-+]?\\d+)?)`, "g");
+  return Number([...words.matchAll(flag)].at(-1)?.[1] ?? 0);
 }
 
 /** The memory of the machine, or of the container if that has less. */

@@ -80,7 +80,7 @@ test.concurrent("a small checkpoint goes on with a smaller heap", async () => {
 
 test.concurrent("a percentage counts instead of a size, as for Node, and the advice names it", async () => {
   const percent = (100 * 64.5 * 2 ** 20) / Math.min(totalmem(), process.constrainedMemory() || Infinity);
-  const NODE_OPTIONS = `--max-old-space-size-percentage=${percent} --max-old-space-size=4000`;
+  const NODE_OPTIONS = `--max-old-space-size-percentage=${percent.toExponential()} --max-old-space-size=4000`;
   const { stdout, code } = await workplace.checkIn(".", ["run", "large.ts"], { NODE_OPTIONS });
   expect([code, stdout]).toEqual([EXIT.incomplete, expect.stringContaining("Node's heap of 64 MiB is full")]);
   expect(stdout).toContain("raise --max-old-space-size-percentage until it gives 128 MiB or more.");
