@@ -95,23 +95,23 @@ function collectionsAfter(action: string, awaited = 0): number {
   return printedBy(script, "--expose-gc", "--no-memory-reducer");
 }
 
-test("a full collection begins early, and only once, if much has become unused", () => {
+test("a full collection begins early if much has become unused", () => {
   expect(collectionsAfter("")).toBe(0);
   expect(collectionsAfter("onReleased(100);")).toBe(0);
-  expect(collectionsAfter("onReleased(1e9);", 1)).toBe(1);
+  expect(collectionsAfter("onReleased(1e9);", 1)).toBeGreaterThan(0);
 });
 
 test("a small heap may grow by more per cent than a large one", () => {
   expect([10, 48, 96, 1_000].map((mebibytes) => growthOf(mebibytes * 1024 ** 2))).toEqual([150, 100, 50, 30]);
 });
 
-/** By how many per cent a small heap may grow after `setup` and a full collection, as V8 was last told. */
-function growthAfter(setup: string): number {
+/** The last value that V8 was given for a setting, after `setup` and a full collection. */
+function settingAfter(setup: string, name: string): number {
   const script = `
     import { syncBuiltinESMExports } from "node:module";
     import { setImmediate as turn } from "node:timers/promises";
     import v8 from "node:v8";
-    import { letHeapGrow, tuneCollector } from ${JSON.stringify(MEMORY)};
+    import { letHeapGrow, onReleased, tuneCollector } from ${JSON.stringify(MEMORY)};
     import { onFullCollection } from ${JSON.stringify(MEMORY.replace("memory", "full-collections"))};
     const flags = [];
     v8.setFlagsFromString = (flag) => flags.push(flag);
@@ -121,11 +121,15 @@ function growthAfter(setup: string): number {
     onFullCollection(() => (isCollected = true));
     gc();
     while (!isCollected) await turn();
-    console.log(flags.findLast((flag) => flag.startsWith("--heap-growing-percent=")).split("=")[1]);`;
+    console.log(flags.findLast((flag) => flag.startsWith("--${name}=")).split("=")[1]);`;
   return printedBy(script, "--expose-gc");
 }
 
 test("the growth follows the heap's size only after the start", () => {
-  expect(growthAfter("tuneCollector();")).toBe(50);
-  expect(growthAfter("tuneCollector(); letHeapGrow();")).toBe(150);
+  expect(settingAfter("tuneCollector();", "heap-growing-percent")).toBe(50);
+  expect(settingAfter("tuneCollector(); letHeapGrow();", "heap-growing-percent")).toBe(150);
+});
+
+test("only one full collection begins early", () => {
+  expect(settingAfter("onReleased(1e9);", "incremental-marking-soft-trigger")).toBe(0);
 });
