@@ -26,3 +26,12 @@ test("a command in turns that fails gives no figure", { timeout: 120_000 }, asyn
   const entrants = [[], ["--grep", "^$"]].map((words) => ({ words, root: ROOT, seconds: 1 }));
   await expect(timeInTurns(entrants)).rejects.toThrow(/ended with 64/);
 });
+
+test("copies of a command have their turns together, and give one result", { timeout: 120_000 }, async () => {
+  const words = selecting(["raft/membership:add"]);
+  const started = performance.now();
+  const runs = await timeInTurns([1, 2].map((copies) => ({ words, root: ROOT, seconds: 1, copies })));
+  const seconds = (performance.now() - started) / 1000;
+  expect(runs.flatMap(jobsIn)).toEqual(["raft/membership:add", "raft/membership:add"]);
+  expect(runs.reduce((sum, run) => sum + run.seconds, 0)).toBeLessThanOrEqual(seconds);
+});

@@ -8,6 +8,7 @@ import type { Timed } from "./command.ts";
 import { timeInTurns } from "./in-turns.ts";
 import type { Entrant } from "./in-turns.ts";
 import { installRelease, RELEASE } from "./install-release.ts";
+import { median } from "./median.ts";
 import { count, print, row } from "./print.ts";
 import { LARGE_PAGES, MODELS } from "./search.ts";
 
@@ -80,8 +81,4 @@ async function compare(...entrants: readonly [then: Entrant, now: Entrant]): Pro
   const medians = TIMES.map((time) => median(rounds.map(([then, now]) => now[time] / then[time])));
   print(row(medians.flatMap((ratio) => ["", "median", ratio.toFixed(2)])));
   return rounds.at(-1) as Round;
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 }
