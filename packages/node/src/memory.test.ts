@@ -98,7 +98,7 @@ function collectionsAfter(action: string, awaited = 0): number {
 test("a full collection begins early if much has become unused", () => {
   expect(collectionsAfter("")).toBe(0);
   expect(collectionsAfter("onReleased(100);")).toBe(0);
-  expect(collectionsAfter("onReleased(1e9);", 1)).toBeGreaterThan(0);
+  expect(collectionsAfter("onReleased(1e9);", 1)).toBe(1);
 });
 
 test("a small heap may grow by more per cent than a large one", () => {

@@ -5,6 +5,7 @@
 
 import { setTimeout as pause } from "node:timers/promises";
 import { protocolNames } from "@quorate/node";
+import { median } from "../bench/median.ts";
 import { writeAnywhere } from "./figures.ts";
 import { putsOf, warmedUp } from "./rates.ts";
 import { Connection } from "./grpc.ts";
@@ -116,10 +117,6 @@ function medianOf(rows: readonly Row[]): Row {
     messages: of(({ messages }) => messages),
     flushes: of(({ flushes }) => flushes),
   };
-}
-
-function median(values: readonly number[]): number {
-  return [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)] ?? NaN;
 }
 
 /** The table, the fewest clients first. */

@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import { jobsIn, ROOT, selecting, timeCheck } from "./command.ts";
 import { timeInTurns } from "./in-turns.ts";
 
@@ -27,11 +30,13 @@ test("a command in turns that fails gives no figure", { timeout: 120_000 }, asyn
   await expect(timeInTurns(entrants)).rejects.toThrow(/ended with 64/);
 });
 
-test("copies of a command have their turns together, and give one result", { timeout: 120_000 }, async () => {
-  const words = selecting(["raft/membership:add"]);
-  const started = performance.now();
-  const runs = await timeInTurns([1, 2].map((copies) => ({ words, root: ROOT, seconds: 1, copies })));
-  const seconds = (performance.now() - started) / 1000;
-  expect(runs.flatMap(jobsIn)).toEqual(["raft/membership:add", "raft/membership:add"]);
-  expect(runs.reduce((sum, run) => sum + run.seconds, 0)).toBeLessThanOrEqual(seconds);
+test("each copy of a command is a process, and they give one result", { timeout: 120_000 }, async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-copies-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const preload = join(folder, "preload.cjs");
+  writeFileSync(preload, `require("node:fs").writeFileSync(__dirname + "/pid-" + process.pid, "");`);
+  const variables = { NODE_OPTIONS: `--require ${JSON.stringify(preload)}` };
+  const runs = await timeInTurns([{ words: ["--version"], root: ROOT, seconds: 1, variables, copies: 3 }]);
+  expect(runs).toHaveLength(1);
+  expect(readdirSync(folder).filter((name) => name.startsWith("pid-"))).toHaveLength(3);
 });

@@ -1,4 +1,4 @@
-/** The middle one of an odd number of values. */
+/** The middle value; the higher one if there are two. */
 export function median(values: readonly number[]): number {
   return values.toSorted((a, b) => a - b)[values.length >> 1] ?? Number.NaN;
 }

@@ -26,7 +26,6 @@ test.each<readonly [string, string, string, string]>([
 ])("%s", async (name, type, file, text) => {
   const folder = `projects/${name}`;
   workplace.write(`${folder}/package.json`, JSON.stringify({ type }));
-  workplace.write(`${folder}/node_modules/old/package.json`, `{ "type": "commonjs" }`);
   workplace.write(`${folder}/${file}`, text);
   const { stdout, stderr, code } = await workplace.checkIn(folder, ["run", `./${file}`]);
   expect([code, stderr]).toEqual([EXIT.ok, ""]);

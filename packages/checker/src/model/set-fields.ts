@@ -63,6 +63,6 @@ function keysOrItems(items: readonly Plain[]): Iterator<Plain> {
 /** A method of `Set` would compare records by content or by identity, depending on which set is larger. */
 function refuseRecords(items: readonly Plain[]): void {
   if (items.every((item) => typeof item !== "object" || item === null)) return;
-  const advice = "Use the set variable's own has, as in banned.every((item) => !s.admitted.has(item))";
+  const advice = "Use the set variable's own has, as in [...banned].every((item) => !s.admitted.has(item))";
   insist(new TypeError(`a method of Set would compare records or lists by identity. ${advice}`));
 }
