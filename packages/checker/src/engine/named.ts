@@ -22,19 +22,22 @@ const IS_VIEW = Symbol("reads a state");
  * @param what the record's name in errors
  */
 export function named<T extends object>(what: string, record: T): T {
-  return new Proxy(record, rejectingUnknown(what));
+  return new Proxy<T>(record, handlers.getOrInsertComputed(what, rejectingUnknown));
 }
 
-function rejectingUnknown<T extends object>(what: string): ProxyHandler<T> {
-  return {
-    get: (target, field) => {
-      const value: unknown = (target as { readonly [field: string | symbol]: unknown })[field];
-      if (value !== undefined || field in target) return value;
-      if (field === IS_VIEW) return true;
-      if (typeof field === "string" && !PROBES.has(field)) reject(what, field, Object.keys(target));
-      return undefined;
-    },
-  };
+/** By the name of a record. Most records are used for a single call. */
+const handlers = new Map<string, ProxyHandler<object>>();
+
+function rejectingUnknown(what: string): ProxyHandler<object> {
+  return { get: (target, field) => fieldOf(what, target, field) };
+}
+
+function fieldOf(what: string, record: object, field: string | symbol): unknown {
+  const value: unknown = (record as { readonly [field: string | symbol]: unknown })[field];
+  if (value !== undefined || field in record) return value;
+  if (field === IS_VIEW) return true;
+  if (typeof field === "string" && !PROBES.has(field)) reject(what, field, Object.keys(record));
+  return undefined;
 }
 
 /** Node's `util.inspect` calls this field of a proxy's target, with the proxy as `this`. */
@@ -43,8 +46,8 @@ const INSPECT = Symbol.for("nodejs.util.inspect.custom");
 /** As `named`, for a record of getters. `console.log` shows their values. */
 export function namedGetters<T extends object>(what: string, record: T): T {
   Object.defineProperty(record, INSPECT, { value: fieldsOfThis, configurable: true });
-  return new Proxy(record, {
-    ...rejectingUnknown<T>(what),
+  return new Proxy<T>(record, {
+    ...rejectingUnknown(what),
     // The symbol is hidden, since a record that has one is not plain. A frozen proxy can't hide anything.
     ownKeys: Object.getOwnPropertyNames,
     preventExtensions: (target) => Reflect.deleteProperty(target, INSPECT) && Reflect.preventExtensions(target),

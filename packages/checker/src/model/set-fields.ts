@@ -19,10 +19,11 @@ export class SetFields implements OwnFields {
 
   constructor(items: () => readonly Plain[], contains: (item: Plain) => boolean) {
     this.#items = items;
-    this.#has = (item) => {
+    const has = (item: Plain): boolean => {
       this.#last = null;
       return contains(item);
     };
+    this.#has = has;
   }
 
   get(field: string | symbol): unknown {

@@ -7,6 +7,11 @@ let isDrawn = false;
 /** The true `Math.random` while another one stands in its place. */
 let replaced: (() => number) | null = null;
 
+/** The same, also afterwards, since a function may have kept the one that stood in. */
+let trueRandom = Math.random;
+
+let firstDraw = 0;
+
 /**
  * Calls a function with 0 as its random number and, if it draws that and `isAsBefore`, again with nearly 1. Two calls that
  * toss a coin would often agree, and the function would seem pure. Returns the last result.
@@ -28,15 +33,18 @@ export function restoreRandom(): void {
   replaced = null;
 }
 
-/** Later draws are true ones, since a function may draw until it gets what it needs. */
+/** Stands in for `Math.random`. Later draws are true ones, since a function may draw until it gets what it needs. */
+function draw(): number {
+  const isFirst = !isDrawn;
+  isDrawn = true;
+  return isFirst ? firstDraw : trueRandom();
+}
+
 function withFirstDraw<T>(first: number, call: () => T): T {
-  const own = (replaced = Math.random);
-  let draws = 0;
+  trueRandom = replaced = Math.random;
+  firstDraw = first;
   isDrawn = false;
-  Math.random = (): number => {
-    isDrawn = true;
-    return draws++ === 0 ? first : own();
-  };
+  Math.random = draw;
   try {
     return call();
   } finally {
