@@ -21,11 +21,13 @@ const WORTH_REMEMBERING = 4096;
 /** In so many first calls of a function, equal records at two places are noticed: see `EqualPlaces`. */
 const PLACES_NOTED = 4096;
 
-export interface TrackedOptions {
+export interface TrackedOptions<Kept = unknown> {
   /** The current state for the error if the function is not pure. */
   readonly given?: () => string;
   /** Notes if the result depends on the order of fields, which is an error only if that order varies. */
   readonly orders?: FieldOrders;
+  /** Compares two results as they are kept. By default `isEqual`. */
+  readonly areSame?: (one: Kept, other: Kept) => boolean;
 }
 
 /** One call, with its reads. */
@@ -46,7 +48,8 @@ export class Tracked<R, Kept = R> {
   readonly #recorder: Recorder;
   readonly #call: () => R;
   readonly #keep: (result: R) => Kept;
-  readonly #options: TrackedOptions;
+  readonly #options: TrackedOptions<Kept>;
+  readonly #areSame: (one: Kept, other: Kept) => boolean;
   #tree = new ReadTree();
   /** The different results, and their numbers in the tree. */
   readonly #results: Kept[] = [];
@@ -72,13 +75,14 @@ export class Tracked<R, Kept = R> {
     recorder: Recorder,
     call: () => R,
     keep: (result: R) => Kept,
-    options: TrackedOptions = {},
+    options: TrackedOptions<Kept> = {},
   ) {
     this.name = name;
     this.#recorder = recorder;
     this.#call = call;
     this.#keep = keep;
     this.#options = options;
+    this.#areSame = options.areSame ?? isEqual;
   }
 
   /** Whether lists must be read as a whole, since a predicate turned out to have side effects. */
@@ -248,13 +252,8 @@ export class Tracked<R, Kept = R> {
   #lookAgain(remembered: Kept): void {
     this.#lookAt *= 2;
     const { result } = this.#run(null, "kept");
-    if (
-      isEqual(
-        attempt(this.name, [], () => this.#keep(result)),
-        remembered,
-      )
-    )
-      return;
+    const kept = attempt(this.name, [], () => this.#keep(result));
+    if (this.#areSame(kept, remembered)) return;
     throw this.#impure(`it depends on more than the state: now ${encode(result)}, and before something else`);
   }
 
@@ -277,7 +276,8 @@ export class Tracked<R, Kept = R> {
     const number = this.#numberOf(result);
     try {
       const known = this.#tree.add(log, number);
-      if (known !== ABSENT && known !== number && !isEqual(this.#results[known], result)) this.#rejectOrder();
+      const isOther = known !== ABSENT && known !== number && !this.#areSame(this.#results[known] as Kept, result);
+      if (isOther) this.#rejectOrder();
     } catch (error) {
       if (error instanceof OrderError) this.#rejectOrder();
       throw error;

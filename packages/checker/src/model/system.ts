@@ -33,6 +33,8 @@ import type { FieldOrders } from "../values/field-orders.ts";
 import { Hasher } from "../values/hash.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { callTwice, givenAtOnce, internResult, show } from "../values/purity.ts";
+import { ADDED_AT, END, HI, LO, REMOVED_AT, SLOTS } from "./change-words.ts";
+import type { Changes } from "./change-words.ts";
 import { choicesOf } from "./choices.ts";
 import { ExpandedState } from "./expanded-state.ts";
 import { modelTasks } from "./fairness.ts";
@@ -40,8 +42,8 @@ import { Guards } from "./guards.ts";
 import { Layout } from "./layout.ts";
 import type { FullState, Model, ModelState, Variables } from "./model.ts";
 import { withUnchanged } from "./unchanged.ts";
-import { ascending, Updates } from "./updates.ts";
-import type { Change, PlainUpdate } from "./updates.ts";
+import { areSameChanges, asSet, Updates } from "./updates.ts";
+import type { PlainUpdate } from "./updates.ts";
 import { givenSlots, modelView } from "./view.ts";
 import { writeChanged } from "./write-changed.ts";
 import { asYielded } from "./yielded.ts";
@@ -50,10 +52,9 @@ import { asYielded } from "./yielded.ts";
 interface Instance {
   readonly action: number;
   readonly choice: { readonly [parameter: string]: Plain };
-  readonly changes: Tracked<readonly PlainUpdate[], readonly Change[]>;
+  readonly changes: Tracked<readonly PlainUpdate[], Changes>;
 }
 
-const NO_CHANGES: readonly Change[] = [];
 const INSTANCES_A_WORD = 30;
 
 export class ModelSystem implements System {
@@ -86,7 +87,7 @@ export class ModelSystem implements System {
   /** Whether all instances were evaluated in that state. An error may have stopped its expansion. */
   #isExpanded = false;
   /** By instance: the changes that it made there, and the parts that it read for them. */
-  readonly #found: (readonly Change[])[] = [];
+  readonly #found: Changes[] = [];
   readonly #parts: Int32Array;
   /** A bit for each instance that has made any. */
   readonly #enabled: Int32Array;
@@ -109,9 +110,11 @@ export class ModelSystem implements System {
     const view = (cursor: Cursor, readsWhole: () => boolean): ModelState<Variables> =>
       modelView(this.layout, tuples, { recorder, cursor, readsWhole }, values);
     const updates = new Updates(this.layout, recorder, this.from);
+    const keep = (checked: readonly PlainUpdate[]): Changes => updates.interned(checked);
     const options = {
       given: () => `the state ${show([this.describeState(this.from)])}`,
       orders: hasher.fieldOrders,
+      areSame: areSameChanges,
     };
     this.actions = Object.keys(model.actions);
     this.#instances = Object.values(model.actions).flatMap((definition, action) =>
@@ -123,8 +126,6 @@ export class ModelSystem implements System {
           this.calls++;
           return updates.checked(givenAtOnce(definition.next(state, given)));
         };
-        const keep = (checked: readonly PlainUpdate[]): readonly Change[] =>
-          checked.length === 0 ? NO_CHANGES : checked.map((update) => updates.interned(update));
         const changes: Instance["changes"] = new Tracked(name, recorder, call, keep, options);
         return { action, choice, changes };
       }),
@@ -169,7 +170,7 @@ export class ModelSystem implements System {
   /** Emits a whole state. @param by the function that gave it, for errors */
   place(sink: Sink, state: FullState<Variables>, by: string): void {
     const slots: number[] = [];
-    const elements = new Set<number>();
+    const elements: number[] = [];
     const set = (slot: number, value: unknown): void => {
       slots[slot] = internResult(by, [], this.layout.table(slot), value);
     };
@@ -188,11 +189,11 @@ export class ModelSystem implements System {
           if (typeof content === "string")
             throw new TypeError(`${place.name} has a text as its initial value instead of a list of items`);
           for (const item of content as readonly Plain[]) {
-            elements.add(internResult(by, [], this.layout.elements, { variable: place.name, item }));
+            elements.push(internResult(by, [], this.layout.elements, { variable: place.name, item }));
           }
       }
     }
-    this.#emitWhole(sink, slots, ascending([...elements]));
+    this.#emitWhole(sink, slots, asSet(elements));
   }
 
   successors(sink: Sink): void {
@@ -208,14 +209,13 @@ export class ModelSystem implements System {
         const bit = left & -left;
         const index = word * INSTANCES_A_WORD + 31 - Math.clz32(bit);
         if ((stale & bit) !== 0) this.#evaluate(index);
-        const found = this.#found[index] as readonly Change[];
+        const found = this.#found[index] as Changes;
         if (found.length === 0) {
           guards.note(bit, this.#parts[index] as number, this.from);
           continue;
         }
         enabled |= bit;
-        const { action } = this.#instances[index] as Instance;
-        for (let way = 0; way < found.length; way++) this.#apply(sink, found[way] as Change, action, index);
+        this.#applyAll(sink, found, index);
       }
       this.#enabled[word] = enabled;
     }
@@ -241,8 +241,7 @@ export class ModelSystem implements System {
   }
 
   successorsBy(instance: number, sink: Sink): void {
-    const { action, changes } = this.#instances[instance] as Instance;
-    for (const change of changes.evaluate()) this.#apply(sink, change, action, instance);
+    this.#applyAll(sink, (this.#instances[instance] as Instance).changes.evaluate(), instance);
   }
 
   #evaluate(index: number): void {
@@ -324,29 +323,36 @@ export class ModelSystem implements System {
     sink.emit(slots.length + elements.length, lo | 0, hi | 0, NO_NOTES, -1, -1);
   }
 
-  /** Emits the state at `from` with a change. */
-  #apply(sink: Sink, change: Change, action: number, detail: number): void {
-    const { slots, added, removed } = change;
+  #applyAll(sink: Sink, changes: Changes, instance: number): void {
+    const { action } = this.#instances[instance] as Instance;
+    for (let change = 0; change < changes.length; change = changes[change + END] as number) {
+      this.#apply(sink, changes, change, action, instance);
+    }
+  }
+
+  /** Emits the state at `from` with the change at a place. */
+  #apply(sink: Sink, changes: Changes, change: number, action: number, detail: number): void {
     const { words, at } = this.from;
     const layout = this.layout;
-    let lo = (this.from.lo + change.lo) | 0;
-    let hi = (this.from.hi + change.hi) | 0;
-    for (let index = 0; index < slots.length; index++) {
-      const slot = slots[index] as number;
+    let lo = (this.from.lo + (changes[change + LO] as number)) | 0;
+    let hi = (this.from.hi + (changes[change + HI] as number)) | 0;
+    let index = change + SLOTS;
+    for (; index < (changes[change + ADDED_AT] as number); index += 2) {
+      const slot = changes[index] as number;
       const before = words[at + slot] as number;
       const table = layout.table(slot);
       lo = (lo - (table.lo[before] as number)) | 0;
       hi = (hi - (table.hi[before] as number)) | 0;
     }
     const { elements } = layout;
-    for (let index = 0; index < added.length; index++) {
-      const element = added[index] as number;
+    for (; index < (changes[change + REMOVED_AT] as number); index++) {
+      const element = changes[index] as number;
       if (isInBag(this.from, layout.slots, element)) continue;
       lo = (lo + (elements.lo[element] as number)) | 0;
       hi = (hi + (elements.hi[element] as number)) | 0;
     }
-    for (let index = 0; index < removed.length; index++) {
-      const element = removed[index] as number;
+    for (; index < (changes[change + END] as number); index++) {
+      const element = changes[index] as number;
       if (!isInBag(this.from, layout.slots, element)) continue;
       lo = (lo - (elements.lo[element] as number)) | 0;
       hi = (hi - (elements.hi[element] as number)) | 0;
@@ -354,7 +360,7 @@ export class ModelSystem implements System {
     // A step that changes nothing breaks no refinement.
     const isTested = this.isSuspect && (lo !== this.from.lo || hi !== this.from.hi);
     if (!isTested && sink.isKnown(lo, hi, action)) return;
-    sink.emit(writeChanged(sink, this.from, layout.slots, change), lo, hi, NO_NOTES, action, detail);
+    sink.emit(writeChanged(sink, this.from, layout.slots, changes, change), lo, hi, NO_NOTES, action, detail);
   }
 }
 

@@ -4,24 +4,17 @@ import type { Plain } from "@quorate/core";
 import type { Cursor } from "../engine/frontier.ts";
 import { withoutViews } from "../engine/named.ts";
 import type { Recorder } from "../engine/recorder.ts";
+import { ADDED_AT, END, HI, LO, REMOVED_AT } from "./change-words.ts";
+import type { Changes } from "./change-words.ts";
 import { checkedRecord, checkedSetChange } from "./changes.ts";
 import type { Layout } from "./layout.ts";
 import type { Next, SetChange, Update, Variables } from "./model.ts";
 import { asYielded } from "./yielded.ts";
 
-/** An update as ids: the changed slots with their new ids, and the added and removed elements in ascending order. */
-export interface Change {
-  readonly slots: readonly number[];
-  readonly ids: readonly number[];
-  /** The sum of these ids' fingerprints. */
-  readonly lo: number;
-  readonly hi: number;
-  readonly added: readonly number[];
-  readonly removed: readonly number[];
-}
-
 /** An action's update after the checks: a set's items are lists, and no part reads the state any more. */
 export type PlainUpdate = { readonly [variable: string]: unknown };
+
+const NO_CHANGES: Changes = [];
 
 export class Updates {
   readonly #layout: Layout;
@@ -68,14 +61,20 @@ export class Updates {
     }
   }
 
-  /** A checked update, with its values as ids. */
-  interned(update: PlainUpdate): Change {
-    const slots: number[] = [];
-    const ids: number[] = [];
-    const added = new Set<number>();
-    const removed = new Set<number>();
-    let lo = 0;
-    let hi = 0;
+  /** Checked updates, with their values as ids. */
+  interned(updates: readonly PlainUpdate[]): Changes {
+    if (updates.length === 0) return NO_CHANGES;
+    const words: number[] = [];
+    for (const update of updates) this.#addTo(words, update);
+    // Without the room to grow, since most are kept.
+    return words.slice();
+  }
+
+  #addTo(words: number[], update: PlainUpdate): void {
+    const change = words.length;
+    words.push(0, 0, 0, 0, 0);
+    const added: number[] = [];
+    const removed: number[] = [];
     const set = (slot: number, value: unknown): void => {
       const table = this.#layout.table(slot);
       const before = this.#from.words[this.#from.at + slot] as number;
@@ -83,37 +82,33 @@ export class Updates {
       const id = this.#recorder.isGivenFor(table.value(before), value)
         ? before
         : table.intern(value, table.value(before));
-      slots.push(slot);
-      ids.push(id);
-      lo = (lo + (table.lo[id] as number)) | 0;
-      hi = (hi + (table.hi[id] as number)) | 0;
+      words.push(slot, id);
+      words[change + LO] = ((words[change + LO] as number) + (table.lo[id] as number)) | 0;
+      words[change + HI] = ((words[change + HI] as number) + (table.hi[id] as number)) | 0;
     };
-    for (const [name, change] of Object.entries(update)) {
+    for (const [name, content] of Object.entries(update)) {
       const place = this.#layout.place(name);
       switch (place.kind) {
         case "value":
-          set(place.slot, change);
+          set(place.slot, content);
           break;
         case "function":
-          for (const [key, value] of Object.entries(change as object)) set(this.#layout.slotOf(place, key), value);
+          for (const [key, value] of Object.entries(content as object)) set(this.#layout.slotOf(place, key), value);
           break;
         case "set": {
-          const { add = [], remove = [] } = change as SetChange<Plain>;
-          for (const item of add) added.add(this.#element(name, item));
-          for (const item of remove) removed.add(this.#element(name, item));
+          const { add = [], remove = [] } = content as SetChange<Plain>;
+          for (const item of add) added.push(this.#element(name, item));
+          for (const item of remove) removed.push(this.#element(name, item));
         }
       }
     }
+    words[change + ADDED_AT] = words.length;
+    for (const element of asSet(added)) words.push(element);
+    words[change + REMOVED_AT] = words.length;
     // An element that is both added and removed is in the set afterwards.
-    const gone = [...removed].filter((element) => !added.has(element));
-    return {
-      slots: compact(slots),
-      ids: compact(ids),
-      lo,
-      hi,
-      added: compact(ascending([...added])),
-      removed: compact(ascending(gone)),
-    };
+    const kept = removed.length === 0 ? null : new Set(added);
+    for (const element of asSet(removed)) if (kept?.has(element) !== true) words.push(element);
+    words[change + END] = words.length;
   }
 
   #element(variable: string, item: Plain): number {
@@ -132,13 +127,12 @@ function checkedItem(update: Update<Variables> | undefined, index: number): Upda
   throw new TypeError(`it returned a list with undefined at index ${index}. Leave out the items that are not updates`);
 }
 
-const NO_IDS: readonly number[] = [];
-
-/** A list without room to grow. A search reads thousands of changes in turn, and waits less for memory if they are small. */
-function compact(ids: readonly number[]): readonly number[] {
-  return ids.length === 0 ? NO_IDS : ids.slice();
+/** Not by `isEqual`: V8 would give them the form of its other lists, and then compile their readers again and again. */
+export function areSameChanges(one: Changes, other: Changes): boolean {
+  return one.length === other.length && one.every((word, at) => word === other[at]);
 }
 
-export function ascending(ids: readonly number[]): readonly number[] {
-  return [...ids].sort((a, b) => a - b);
+/** Each of the ids once, in ascending order. */
+export function asSet(ids: readonly number[]): readonly number[] {
+  return ids.length < 2 ? ids : [...new Set(ids)].sort((a, b) => a - b);
 }

@@ -1,31 +1,42 @@
 import { copyWords } from "../engine/copy-words.ts";
 import type { Cursor } from "../engine/frontier.ts";
 import type { Sink } from "../engine/system.ts";
-import type { Change } from "./updates.ts";
+import { ADDED_AT, END, REMOVED_AT, SLOTS } from "./change-words.ts";
+import type { Changes } from "./change-words.ts";
 
-/** Writes a state with a change as the next successor, and returns its length. @param bagAt where the elements of its sets begin */
-export function writeChanged(sink: Sink, from: Cursor, bagAt: number, { slots, ids, added, removed }: Change): number {
+/**
+ * Writes a state with a change as the next successor, and returns its length.
+ *
+ * @param bagAt where the elements of its sets begin
+ * @param change its place in `changes`
+ */
+export function writeChanged(sink: Sink, from: Cursor, bagAt: number, changes: Changes, change: number): number {
   const { words, at, length } = from;
-  sink.reserve(length + added.length);
+  const addedAt = changes[change + ADDED_AT] as number;
+  const removedAt = changes[change + REMOVED_AT] as number;
+  const changeEnd = changes[change + END] as number;
+  sink.reserve(length + removedAt - addedAt);
   const next = sink.words;
   const to = sink.at;
-  const keepsBag = added.length === 0 && removed.length === 0;
+  const keepsBag = addedAt === changeEnd;
   copyWords(words, at, at + (keepsBag ? length : bagAt), next, to);
-  for (let index = 0; index < slots.length; index++) next[to + (slots[index] as number)] = ids[index] as number;
+  for (let slot = change + SLOTS; slot < addedAt; slot += 2) {
+    next[to + (changes[slot] as number)] = changes[slot + 1] as number;
+  }
   if (keepsBag) return length;
 
   // Keeps the elements in ascending order: the old ones without the removed, merged with the added.
   let end = to + bagAt;
-  let taken = 0;
-  let dropped = 0;
+  let added = addedAt;
+  let removed = removedAt;
   for (let index = at + bagAt; index < at + length; index++) {
     const element = words[index] as number;
-    for (; taken < added.length && (added[taken] as number) <= element; taken++) {
-      if (added[taken] !== element) next[end++] = added[taken] as number;
+    for (; added < removedAt && (changes[added] as number) <= element; added++) {
+      if (changes[added] !== element) next[end++] = changes[added] as number;
     }
-    while (dropped < removed.length && (removed[dropped] as number) < element) dropped++;
-    if (dropped === removed.length || removed[dropped] !== element) next[end++] = element;
+    while (removed < changeEnd && (changes[removed] as number) < element) removed++;
+    if (removed === changeEnd || changes[removed] !== element) next[end++] = element;
   }
-  for (; taken < added.length; taken++) next[end++] = added[taken] as number;
+  for (; added < removedAt; added++) next[end++] = changes[added] as number;
   return end - to;
 }
