@@ -64,8 +64,10 @@ function freezeItems(list: readonly unknown[], earlier: readonly unknown[], dept
 
 function freezeFields(record: object, earlier: Parts, depth: number): number {
   let inside = 0;
-  // Faster than `Object.keys`. A plain record has no inherited fields.
-  for (const field in record) {
+  // Freezing a part may change the record's shape. With `for ... in`, V8 then compiles this again, up to a thousand times in a gate.
+  const fields = Object.keys(record);
+  for (let index = 0; index < fields.length; index++) {
+    const field = fields[index] as string;
     const part = (record as NonNullable<Parts>)[field];
     if (typeof part !== "object" || part === null) continue;
     const within = freezePart(part, earlier?.[field] ?? null, depth);
