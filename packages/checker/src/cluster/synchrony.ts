@@ -5,6 +5,7 @@ import { smallest } from "../extremes.ts";
 import { IdMap } from "../engine/id-map.ts";
 import { ABSENT, PairMap } from "../engine/pair-map.ts";
 import { Table } from "../engine/table.ts";
+import { isEqual } from "../values/equal.ts";
 import { Hasher } from "../values/hash.ts";
 import type { ConditionsTable, Time, TimeLeft } from "./budgets.ts";
 import type { NodeEvent, Synchrony } from "./cluster.ts";
@@ -178,10 +179,13 @@ export class Clocks {
     const timeLeft = this.#timeLeft(conditions);
     if (change === null || timeLeft === null) return conditions;
     const { node, clearsAll, steps } = change;
+    const before = timeLeft[node];
     const timers = steps.reduce<TimeLeft[string]>(
       (so, { type, timer }) => (type === "setTimer" ? this.#set(so, timer) : without(so, timer)),
-      clearsAll ? {} : (timeLeft[node] ?? {}),
+      clearsAll ? {} : (before ?? {}),
     );
+    // Most events leave the timers as they are, and the timers of one node are compared sooner than all are hashed.
+    if (isEqual(timers, before)) return conditions;
     return this.#conditions.withTimeLeft(conditions, { ...timeLeft, [node]: timers });
   }
 

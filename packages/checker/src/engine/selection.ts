@@ -19,6 +19,9 @@ export class Selection {
   #satisfying = 0;
   /** (The bits of a sequence's elements, 0) to the sequence. Most selections are used once, and never need it. */
   #sequences: PairMap | null = null;
+  /** The last of these pairs. Neighbouring states mostly have the same, and a look-up would wait for memory. */
+  #lastBits = 0;
+  #lastSequence = EMPTY_TUPLE;
 
   constructor(tuples: Tuples) {
     this.#tuples = tuples;
@@ -53,6 +56,14 @@ export class Selection {
     if (bits === 0) return EMPTY_TUPLE;
     // Bits don't tell how often a message is in flight.
     if (repeated !== 0 || bits >= FURTHER) return this.#built(cursor, bagAt);
+    if (bits !== this.#lastBits) {
+      this.#lastSequence = this.#sequenceOf(bits, cursor, bagAt);
+      this.#lastBits = bits;
+    }
+    return this.#lastSequence;
+  }
+
+  #sequenceOf(bits: number, cursor: Cursor, bagAt: number): number {
     const sequences = (this.#sequences ??= new PairMap(4));
     const remembered = sequences.get(bits, 0);
     if (remembered !== ABSENT) return remembered;

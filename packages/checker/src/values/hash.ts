@@ -78,36 +78,24 @@ export class Hasher {
   }
 
   #hash(value: unknown, depth: number): boolean {
-    switch (typeof value) {
-      case "number": {
-        if (!Number.isSafeInteger(value)) return false;
-        if ((value | 0) === value) this.#set(NUMBER, value, 0);
-        else this.#hashLarge(value);
-        return true;
-      }
-      case "string": {
-        const { lo, hi } = this.#texts.get(value) ?? this.#textHash(value);
-        this.lo = lo;
-        this.hi = hi;
-        return true;
-      }
-      case "boolean":
-        this.#set(value ? TRUE : FALSE, 0, 0);
-        return true;
-      case "object":
-        if (value === null) {
-          this.#set(NULL, 0, 0);
-          return true;
-        }
-        if (depth > DEPTH_MAX) return false;
-        if (Array.isArray(value)) return this.#hashList(value, depth + 1);
-        return value instanceof Uint8Array ? this.#hashBytes(value) : this.#hashRecord(value, depth + 1);
-      case "undefined":
-      case "function":
-      case "symbol":
-      case "bigint":
-        return false;
+    // For a `switch`, V8 would make the name of the type and compare texts.
+    if (typeof value === "object" && value !== null) {
+      if (depth > DEPTH_MAX) return false;
+      if (Array.isArray(value)) return this.#hashList(value, depth + 1);
+      return value instanceof Uint8Array ? this.#hashBytes(value) : this.#hashRecord(value, depth + 1);
     }
+    if (typeof value === "number") {
+      if (!Number.isSafeInteger(value)) return false;
+      if ((value | 0) === value) this.#set(NUMBER, value, 0);
+      else this.#hashLarge(value);
+    } else if (typeof value === "string") {
+      const { lo, hi } = this.#texts.get(value) ?? this.#textHash(value);
+      this.lo = lo;
+      this.hi = hi;
+    } else if (typeof value === "boolean") this.#set(value ? TRUE : FALSE, 0, 0);
+    else if (value === null) this.#set(NULL, 0, 0);
+    else return false;
+    return true;
   }
 
   /**
