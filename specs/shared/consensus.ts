@@ -3,7 +3,7 @@
  * integrity, and that decisions never change. Values can be any plain data, and are compared by content.
  */
 
-import { encode, isEqual } from "@quorate/checker";
+import { encode, isEqual, observerOf } from "@quorate/checker";
 import type { NodeEvent, Observer } from "@quorate/checker";
 import type { NodeId, Plain, Signature } from "@quorate/core";
 
@@ -40,27 +40,19 @@ export interface WithConsensus {
 export function consensusObserver<S extends ConsensusSignature>(
   proposed: readonly Plain[] = [],
 ): Observer<S, ConsensusHistory> {
-  return {
+  return observerOf<S, ConsensusHistory, readonly Visible[]>({
     initial: { proposed, decided: {}, deciding: [], repeated: [], unstable: [] },
-    observe(history, event) {
-      if (event.type === "crash") {
-        return { ...history, deciding: history.deciding.filter((node) => node !== event.node) };
-      }
-      const propose = proposedIn(event);
-      const asked = propose === null ? history : { ...history, proposed: including(history.proposed, propose.value) };
-      return event.effects.reduce<ConsensusHistory>((before, effect) => {
-        if (effect.type !== "output") return before;
-        return withDecision(before, event.node, effect.output.value);
-      }, asked);
-    },
-  };
+    read: visibleIn,
+    add: (history, found) => found.reduce(withVisible, history),
+  });
 }
 
 /** The nodes that have crashed. An observer of its own, since no invariant needs it. */
-export const crashObserver: Observer<ConsensusSignature, readonly NodeId[]> = {
+export const crashObserver: Observer<ConsensusSignature, readonly NodeId[]> = observerOf({
   initial: [],
-  observe: (crashed, event) => (event.type === "crash" ? including(crashed, event.node) : crashed),
-};
+  read: (event) => (event.type === "crash" ? event.node : null),
+  add: (crashed, node) => (node === null ? crashed : including(crashed, node)),
+});
 
 /** Invariants. */
 export const consensusAlways = {
@@ -78,6 +70,36 @@ export const consensusAlways = {
   decisionsStable: ({ history }: WithConsensus): boolean => history.consensus.unstable.length === 0,
 };
 
+/** A part of an event that is visible outside. */
+type Visible =
+  | { readonly type: "crash"; readonly node: NodeId }
+  | { readonly type: "propose"; readonly value: Plain }
+  | { readonly type: "decide"; readonly node: NodeId; readonly value: Plain };
+
+function visibleIn<S extends ConsensusSignature>(event: NodeEvent<S>): readonly Visible[] {
+  const { node } = event;
+  if (event.type === "crash") return [{ type: "crash", node }];
+  const visible: Visible[] = [];
+  if (event.type === "input" && event.input.type === "request") {
+    visible.push({ type: "propose", value: event.input.request.value });
+  }
+  for (const effect of event.effects) {
+    if (effect.type === "output") visible.push({ type: "decide", node, value: effect.output.value });
+  }
+  return visible;
+}
+
+function withVisible(history: ConsensusHistory, visible: Visible): ConsensusHistory {
+  switch (visible.type) {
+    case "crash":
+      return { ...history, deciding: history.deciding.filter((node) => node !== visible.node) };
+    case "propose":
+      return { ...history, proposed: including(history.proposed, visible.value) };
+    case "decide":
+      return withDecision(history, visible.node, visible.value);
+  }
+}
+
 function withDecision(history: ConsensusHistory, node: NodeId, value: Plain): ConsensusHistory {
   const { decided, deciding, repeated, unstable } = history;
   return {
@@ -87,10 +109,6 @@ function withDecision(history: ConsensusHistory, node: NodeId, value: Plain): Co
     repeated: deciding.includes(node) ? including(repeated, node) : repeated,
     unstable: Object.hasOwn(decided, node) && !isEqual(decided[node], value) ? including(unstable, node) : unstable,
   };
-}
-
-function proposedIn<S extends ConsensusSignature>(event: NodeEvent<S>): S["request"] | null {
-  return event.type === "input" && event.input.type === "request" ? event.input.request : null;
 }
 
 /** `items` with `item`, without duplicates and sorted, so that the order of events does not matter. */

@@ -11,16 +11,18 @@ export type Leaders = readonly { readonly term: number; readonly node: NodeId }[
 
 /** Observes the leaders of all terms. */
 export function leadersObserver<S extends Signature, E extends Plain>(view: LogView<S, E>): Observer<S, Leaders> {
-  return {
+  return observerOf<S, Leaders, Leaders[number] | null>({
     initial: [],
-    observe(history, event) {
-      if (event.type === "crash" || !view.isLeader(event.state)) return history;
-      const { node, state } = event;
-      const term = view.term(state.durable);
-      if (history.some((known) => known.term === term && known.node === node)) return history;
-      return [...history, { term, node }].sort((a, b) => a.term - b.term || (a.node < b.node ? -1 : 1));
+    read(event) {
+      if (event.type === "crash" || !view.isLeader(event.state)) return null;
+      return { term: view.term(event.state.durable), node: event.node };
     },
-  };
+    add(history, leader) {
+      if (leader === null || history.some(({ term, node }) => term === leader.term && node === leader.node))
+        return history;
+      return [...history, leader].sort((a, b) => a.term - b.term || (a.node < b.node ? -1 : 1));
+    },
+  });
 }
 
 /** An entry that a node has considered committed. `term` is the lowest term of such nodes at that time. */

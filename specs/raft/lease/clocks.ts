@@ -3,7 +3,8 @@
  * clocks could have had these ticks. The model's constraint excludes other states.
  */
 
-import type { Observer } from "@quorate/checker";
+import { observerOf } from "@quorate/checker";
+import type { NodeEvent, Observer } from "@quorate/checker";
 import type { NodeId, Signature } from "@quorate/core";
 
 /**
@@ -30,10 +31,11 @@ export function clockObserver<S extends Signature>(
   clocks: Clocks,
   nodes: readonly NodeId[],
 ): Observer<S, ClockHistory> {
-  return {
+  return observerOf<S, ClockHistory, ClockEvent | null>({
     initial: { pending: nodes, ticked: [], inTime: true },
-    observe(history, event) {
-      if (clocks === "free") return history;
+    read: clockEventOf,
+    add(history, event) {
+      if (clocks === "free" || event === null) return history;
       switch (event.type) {
         case "start":
           return history.pending.includes(event.node) ? history : withTicked(clocks, history, event.node);
@@ -43,15 +45,20 @@ export function clockObserver<S extends Signature>(
             pending: without(history.pending, event.node),
             ticked: without(history.ticked, event.node),
           };
-        case "input":
-          return event.input.type === "timeout" && event.input.timer === "tick"
-            ? tick(clocks, history, event.node)
-            : history;
-        case "persist":
-          return history;
+        case "tick":
+          return tick(clocks, history, event.node);
       }
     },
-  };
+  });
+}
+
+type ClockEvent = { readonly type: "start" | "crash" | "tick"; readonly node: NodeId };
+
+function clockEventOf<S extends Signature>(event: NodeEvent<S>): ClockEvent | null {
+  const { type, node } = event;
+  if (type === "start" || type === "crash") return { type, node };
+  const isTick = event.type === "input" && event.input.type === "timeout" && event.input.timer === "tick";
+  return isTick ? { type: "tick", node } : null;
 }
 
 function tick(clocks: Clocks, history: ClockHistory, node: NodeId): ClockHistory {

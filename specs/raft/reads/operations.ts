@@ -6,10 +6,10 @@
  * linearizability is checked for a client that knows it at once. Refused operations did not happen.
  */
 
-import { emptyHistory, encode, invoked, returned } from "@quorate/checker";
-import type { History, NodeEvent, Observer, RegisterOperation, RegisterResult } from "@quorate/checker";
+import { emptyHistory, encode, invoked, observerOf, returned } from "@quorate/checker";
+import type { History, Observer, RegisterOperation, RegisterResult } from "@quorate/checker";
 import { isRecord } from "@quorate/core";
-import type { Effect, Plain } from "@quorate/core";
+import type { Plain } from "@quorate/core";
 import type { RegisterService } from "./clients.ts";
 import { registerMachine } from "./register.ts";
 import type { Word } from "./register.ts";
@@ -17,17 +17,20 @@ import type { Word } from "./register.ts";
 export type Operations = History<RegisterOperation<Word>, RegisterResult<Word>>;
 
 /** Observes requests and their results. */
-export const operationsObserver: Observer<RegisterService, Operations> = {
+export const operationsObserver: Observer<RegisterService, Operations> = observerOf({
   initial: emptyHistory(),
-  observe(history, event) {
-    if (event.type === "crash") return history;
-    return event.effects.reduce(withOutput, withRequest(history, event));
+  read(event) {
+    if (event.type === "crash") return { requests: [], outputs: [] };
+    const requests = event.type === "input" && event.input.type === "request" ? [event.input.request] : [];
+    return {
+      requests,
+      outputs: event.effects.filter((effect) => effect.type === "output").map(({ output }) => output),
+    };
   },
-};
+  add: (history, { requests, outputs }) => outputs.reduce(withOutput, requests.reduce(withRequest, history)),
+});
 
-function withRequest(history: Operations, event: NodeEvent<RegisterService>): Operations {
-  if (event.type !== "input" || event.input.type !== "request") return history;
-  const { request } = event.input;
+function withRequest(history: Operations, request: RegisterService["request"]): Operations {
   switch (request.type) {
     case "broadcast":
       return request.commands.reduce<Operations>(
@@ -50,9 +53,7 @@ function asked(history: Operations, thread: string, operation: RegisterOperation
   return invoked(givenUp(history, thread), thread, operation);
 }
 
-function withOutput(history: Operations, effect: Effect<RegisterService>): Operations {
-  if (effect.type !== "output") return history;
-  const { output } = effect;
+function withOutput(history: Operations, output: RegisterService["output"]): Operations {
   switch (output.type) {
     case "applied":
       return answered(history, writeOf(output.command.word), { type: "writeOk" });
