@@ -108,10 +108,10 @@ export function waysToShowSafeAt(quorum: Quorum, votes: readonly Vote[], maxBal:
   if (!hasReached(quorum, maxBal, b)) return 0;
   const noVotesAfter = (c: number): boolean =>
     !votes.some(({ acc, bal }) => quorum.includes(acc) && bal > c && bal < b);
-  const voters = ballotsUpTo(b - 1)
+  const votersAt = (c: number): number => quorum.filter((a) => votedFor(votes, a, c, v)).length;
+  return ballotsUpTo(b - 1)
     .filter(noVotesAfter)
-    .flatMap((c) => quorum.filter((a) => votedFor(votes, a, c, v)));
-  return (noVotesAfter(-1) ? 1 : 0) + voters.length;
+    .reduce((ways, c) => ways + votersAt(c), noVotesAfter(-1) ? 1 : 0);
 }
 
 /** Whether the votes of some quorum show that `v` is safe at ballot `b`. */
