@@ -7,7 +7,7 @@ const reordered: object[] = [];
 /** The records of the first value that had another order in the last call of `compare`. */
 export const lastReordered: readonly object[] = reordered;
 
-/** Like `isEqual`, and also tells whether some record has its fields in another order. */
+/** Like `isEqual` for values that are known to be plain. Also tells whether some record has its fields in another order. */
 export function compare(a: unknown, b: unknown): "equal" | "reordered" | "different" {
   if (reordered.length > 0) reordered.length = 0;
   comparesOrder = true;
@@ -44,7 +44,7 @@ function areItemsEqual(a: ArrayLike<unknown>, b: ArrayLike<unknown>, depth: numb
 }
 
 function areFieldsEqual(a: Fields, b: Fields, depth: number): boolean {
-  if (!isRecord(a) || !isRecord(b)) return false;
+  if (!comparesOrder && (!isRecord(a) || !isRecord(b))) return false;
   const order = comparesOrder ? Object.keys(b) : null;
   let fields = 0;
   // Faster than `Object.keys`. A plain record has no inherited fields.
