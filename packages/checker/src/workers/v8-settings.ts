@@ -7,14 +7,18 @@ import { availableParallelism } from "node:os";
 import { setFlagsFromString } from "node:v8";
 import { freeMemory } from "../free-memory.ts";
 
-/**
- * The factor by which the space for young objects grows; V8's default is 2. An engine allocates nearly everything in its first
- * half second, and V8 would collect garbage some twenty times in it.
- */
-export const YOUNG_GROWTH = "--semi-space-growth-factor=8";
+export const FLAGS_FOR_SEARCHES: readonly string[] = [
+  // An engine allocates nearly everything in its first half second. If the space for young objects only doubled, V8 would collect
+  // garbage some twenty times in it.
+  "--semi-space-growth-factor=8",
+  // The same line makes values that a search keeps, and later ones that it drops at once. V8 would put those among the old objects too.
+  "--no-allocation-site-pretenuring",
+  // Otherwise V8 looks through all old objects whenever the tables and the frontier have grown by 64 MB.
+  "--external-memory-accounted-in-global-limit",
+];
 
 export function setUpForSearches(): void {
-  setFlagsFromString(YOUNG_GROWTH);
+  for (const flag of FLAGS_FOR_SEARCHES) setFlagsFromString(flag);
 }
 
 /**
