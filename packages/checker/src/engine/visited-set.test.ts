@@ -97,3 +97,15 @@ test.each([6.1e6, 5e7, 2 ** 26])("room for %d states takes little memory until t
   set.reserve(states);
   expect(process.memoryUsage.rss() - before).toBeLessThan(2 ** 25);
 });
+
+test("a set with room for millions grows to it in one step, and keeps what it has", () => {
+  const set = new VisitedSet();
+  set.reserve(8e6);
+  const capacities = new Set<number>();
+  for (let n = 0; n < 2e6; n++) {
+    set.add(n, Math.imul(n, 0x9e3779b1));
+    if (n % 1_000 === 0) capacities.add(set.tables.capacity);
+  }
+  expect([...capacities]).toEqual([2 ** 20, 10_000_001]);
+  expect([set.size, set.has(7, Math.imul(7, 0x9e3779b1))]).toEqual([2e6, true]);
+});

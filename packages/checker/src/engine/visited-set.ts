@@ -11,6 +11,8 @@ const RESERVED_MAX = 2 ** 27;
 const MARGIN = 64;
 /** For smaller tables it is not worth asking whether the system has the memory. */
 const LARGE_BYTES = 2 ** 26;
+/** A set grows to a large reserved capacity only from this one. Many searches end before, at a violation. */
+const CAPACITY_BEFORE_LARGE = 2 ** 20;
 const SLOT_BYTES = 9;
 const PAGE_BYTES = 4096;
 /** The number of slots processed at a time. */
@@ -36,6 +38,8 @@ export class VisitedSet {
   #scale: number;
   #limit: number;
   #size = 0;
+  /** The capacity that it will get when it grows next, unless that needs more. */
+  #planned = 0;
   /** Whether other threads read the tables, see `DividedSet`. */
   readonly #isShared: boolean;
   /** Means nothing, but is there: otherwise V8 would leave out the reads that lead to it. */
@@ -63,10 +67,11 @@ export class VisitedSet {
     return this.#tags.byteLength + this.#lanes.byteLength;
   }
 
-  /** Reserves space for so many fingerprints in all, so that the set does not grow before there are more. */
+  /** Reserves space for so many fingerprints in all. Before there are more, the set grows at most once, and only if they are millions. */
   reserve(size: number): void {
-    const capacity = Math.ceil(Math.min(size, RESERVED_MAX) / LOAD_MAX) + 1;
-    if (capacity > this.#capacity && isPossible(capacity)) this.#move(capacity);
+    this.#planned = Math.ceil(Math.min(size, RESERVED_MAX) / LOAD_MAX) + 1;
+    const capacity = isLarge(this.#planned) ? CAPACITY_BEFORE_LARGE : this.#planned;
+    if (capacity > this.#capacity) this.#move(capacity);
   }
 
   /** Takes over the tables of another set with so many fingerprints. */
@@ -115,7 +120,7 @@ export class VisitedSet {
     lanes[slot * 2] = lo;
     lanes[slot * 2 + 1] = hi;
     this.#size++;
-    if (this.#size > this.#limit) this.#move(Math.ceil(this.#capacity * GROWTH));
+    if (this.#size > this.#limit) this.#grow();
     else if (slot + 1 === tags.length) this.#move(this.#capacity);
     return true;
   }
@@ -152,6 +157,13 @@ export class VisitedSet {
     return smallestGapIn(this.tables);
   }
 
+  #grow(): void {
+    const needed = Math.ceil(this.#capacity * GROWTH);
+    const planned = this.#planned;
+    this.#planned = 0;
+    this.#move(planned > needed && isPossible(planned) ? planned : needed);
+  }
+
   /**
    * Moves to tables of another capacity, with enough additional slots at the end.
    *
@@ -175,10 +187,13 @@ export class VisitedSet {
   }
 }
 
+function isLarge(slots: number): boolean {
+  return slots * SLOT_BYTES >= LARGE_BYTES;
+}
+
 /** Whether the system has the memory for tables with so many slots. */
 function isPossible(slots: number): boolean {
-  const bytes = slots * SLOT_BYTES;
-  return bytes < LARGE_BYTES || hasMemoryFor(bytes);
+  return !isLarge(slots) || hasMemoryFor(slots * SLOT_BYTES);
 }
 
 interface Tables {
@@ -191,15 +206,11 @@ export interface FingerprintTables extends Tables {
   readonly capacity: number;
 }
 
-/**
- * Each page is written once. If it were read first, the system would interrupt all other threads at the first write, to replace it.
- * A single search leaves large tables as they are, since it may end early, and pages take no memory until they are written.
- */
+/** Each page is written once. If it were read first, the system would interrupt all other threads at the first write, to replace it. */
 function emptyTables(slots: number, isShared: boolean): Tables {
-  const writesPages = isShared || slots * SLOT_BYTES < LARGE_BYTES;
   const zeros = (length: number): ArrayBufferLike => {
     const bytes = new Uint8Array(isShared ? new SharedArrayBuffer(length) : new ArrayBuffer(length));
-    if (writesPages) for (let at = 0; at < length; at += PAGE_BYTES) bytes[at] = 0;
+    for (let at = 0; at < length; at += PAGE_BYTES) bytes[at] = 0;
     return bytes.buffer;
   };
   return { tags: new Uint8Array(zeros(slots)), lanes: new Int32Array(zeros(slots * 2 * Int32Array.BYTES_PER_ELEMENT)) };
