@@ -19,6 +19,7 @@ export class SetFields implements OwnFields {
 
   constructor(items: () => readonly Plain[], contains: (item: Plain) => boolean) {
     this.#items = items;
+    // If it were assigned where it is written, V8 would put it among the old objects.
     const has = (item: Plain): boolean => {
       this.#last = null;
       return contains(item);

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { callTwice } from "./purity.ts";
 
 test("a function may draw numbers that don't change its result, also until it gets a certain one", () => {
@@ -9,6 +9,18 @@ test("a function may draw numbers that don't change its result, also until it ge
   };
   expect(callTwice("patient", [1], patient)).toBe(2);
   expect(Math.random).toBe(random);
+});
+
+test("a function may keep Math.random, and put it back later", () => {
+  const { random } = Math;
+  onTestFinished(() => void (Math.random = random));
+  const own = (Math.random = () => 0.5);
+  let kept: () => number = own;
+  callTwice("keeps", [], () => void (kept = Math.random));
+  expect([kept === own, kept()]).toEqual([false, 0.5]);
+
+  Math.random = kept;
+  expect(callTwice("draws", [], () => Math.random() + Math.random() < 2)).toBe(true);
 });
 
 test("a number that is drawn stays within its range", () => {

@@ -35,13 +35,15 @@ export function restoreRandom(): void {
 
 /** Stands in for `Math.random`. Later draws are true ones, since a function may draw until it gets what it needs. */
 function draw(): number {
+  if (replaced === null) return trueRandom();
   const isFirst = !isDrawn;
   isDrawn = true;
   return isFirst ? firstDraw : trueRandom();
 }
 
 function withFirstDraw<T>(first: number, call: () => T): T {
-  trueRandom = replaced = Math.random;
+  replaced = Math.random;
+  if (replaced !== draw) trueRandom = replaced;
   firstDraw = first;
   isDrawn = false;
   Math.random = draw;

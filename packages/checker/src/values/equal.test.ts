@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { nearMiss, randomPlain, reversedCopy } from "../testing/random-plain.ts";
 import { encode } from "./encode.ts";
-import { isEqual } from "./equal.ts";
+import { compare, isEqual } from "./equal.ts";
 
 test("plain values are equal if and only if their encodings are", async () => {
   const agrees = (a: unknown, b: unknown): boolean => isEqual(a, b) === (encode(a) === encode(b));
@@ -28,6 +28,12 @@ test("a value that is not plain equals only itself", () => {
   }
   const date = new Date(0);
   expect(isEqual([date], [date])).toBe(true);
+});
+
+test("also after a comparison of interned values was interrupted", () => {
+  const failing = Object.defineProperty({}, "field", { enumerable: true, get: () => expect.fail("stopped") });
+  expect(() => compare(failing, { field: 1 })).toThrow("stopped");
+  expect(isEqual(new Map([[1, 2]]), new Map())).toBe(false);
 });
 
 test("a comparison of cycles ends", () => {

@@ -1,6 +1,6 @@
 import { DEPTH_MAX } from "./encode.ts";
 
-/** Whether the order of fields matters to the caller, and the records in which it differed. */
+/** Whether the caller is `compare`, and the records in which the order of fields differed. Each call sets it, since V8 may stop one. */
 let comparesOrder = false;
 const reordered: object[] = [];
 
@@ -11,9 +11,7 @@ export const lastReordered: readonly object[] = reordered;
 export function compare(a: unknown, b: unknown): "equal" | "reordered" | "different" {
   if (reordered.length > 0) reordered.length = 0;
   comparesOrder = true;
-  const areEqual = isEqualAt(a, b, 0);
-  comparesOrder = false;
-  if (!areEqual) return "different";
+  if (!isEqualAt(a, b, 0)) return "different";
   return reordered.length > 0 ? "reordered" : "equal";
 }
 
@@ -22,6 +20,7 @@ export function compare(a: unknown, b: unknown): "equal" | "reordered" | "differ
  * equals only itself; the encoding rejects it later.
  */
 export function isEqual(a: unknown, b: unknown): boolean {
+  comparesOrder = false;
   return isEqualAt(a, b, 0);
 }
 
