@@ -36,7 +36,7 @@ import type { SymmetryReduction } from "./symmetry/index.ts";
 import { forgetCopies } from "./values/copy.ts";
 import { NotPlainError } from "./values/encode.ts";
 import { forgetFrozen } from "./values/freeze.ts";
-import { lastCall } from "./values/purity.ts";
+import { lastCall, SpecError } from "./values/purity.ts";
 import { ordersOf } from "./workers/compared-orders.ts";
 import { SharedSearch } from "./workers/share.ts";
 import type { Share } from "./workers/share.ts";
@@ -272,8 +272,10 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   // One of several searches has not seen everything that nodes do, so it can't judge this.
   const fault = explorer.ending === null && shared?.isDivided !== true ? strayTimeout(system.timers()) : null;
   if (fault !== null) throw new SubjectError(fault, true);
-  const runs = recorded === null ? [] : judgedRuns(system, recorded, explorer, end + GRACE_MILLISECONDS);
-  const found = resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
+  const found = runningPaths(() => {
+    const runs = recorded === null ? [] : judgedRuns(system, recorded, explorer, end + GRACE_MILLISECONDS);
+    return resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
+  });
   // What a function has read is not noted if it has never returned.
   const tellsReads = limits.isBrief === true && isAlone && reduction === null && found.failure === null;
   const isStopped = found.failure !== null || (found.limit !== null && found.limit !== "max-depth");
@@ -315,6 +317,16 @@ function judgedRuns(
   if (stop === null) return results;
   explorer.ending = { type: "limit", limit: stop };
   return resultsOfRuns(system, graph, explorer);
+}
+
+/** Traces are found by running their paths again. A function that is not pure may show that only then. */
+function runningPaths<T>(work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof SpecError) throw new SubjectError(error.message, false, error);
+    throw error;
+  }
 }
 
 /** Reports a checkpoint that can't be used or saved as the user's error. */

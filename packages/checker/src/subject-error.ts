@@ -1,6 +1,6 @@
 import { errorText } from "@quorate/core/words";
 
-/** A state space that can't be explored, and not because one of its functions failed. */
+/** A state space that can't be explored, or whose result can't be shown. A function that fails in the search gives a result instead. */
 export class SubjectError extends Error {
   override readonly name = "SubjectError";
   /** Whether it could not be set up; otherwise its states turned out to be wrong. */

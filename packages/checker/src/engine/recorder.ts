@@ -37,6 +37,8 @@ export class Recorder {
   evaluation = 0;
   /** The parts of a state that the last evaluation has read, also if it has failed. See `partOf`. */
   parts = 0;
+  /** Whether a function has contradicted its remembered result. The path to that is then run with the remembered ones. */
+  isContradicted = false;
   readonly places: EqualPlaces = new EqualPlaces();
   /** Null if nothing is to be warned of. */
   readonly missingFields: MissingFields | null;

@@ -250,10 +250,12 @@ export class Tracked<R, Kept = R> {
    * has doubled.
    */
   #lookAgain(remembered: Kept): void {
+    if (this.#recorder.isContradicted) return;
     this.#lookAt *= 2;
     const { result } = this.#run(null, "kept");
     const kept = attempt(this.name, [], () => this.#keep(result));
     if (this.#areSame(kept, remembered)) return;
+    this.#recorder.isContradicted = true;
     throw this.#impure(`it depends on more than the state: now ${encode(result)}, and before something else`);
   }
 
