@@ -43,6 +43,7 @@ import { buildSpec, roomFor, runSpec } from "../run-spec.ts";
 import { afterUncaught } from "../uncaught.ts";
 import { ShardRun } from "../gate/shard.ts";
 import type { ShardOptions, Verdict, Work } from "../gate/shard.ts";
+import { setUpForLongSearches } from "../workers/v8-settings.ts";
 import { continuationLines } from "./continuation.ts";
 import { savePictures } from "./pictures.ts";
 import type { PictureOptions } from "./pictures.ts";
@@ -100,6 +101,7 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   const { console, indices } = run;
   // Until here Ctrl-C ends the process, also if a spec's module never returns.
   const signal = interruption();
+  setUpForLongSearches();
   if (indices.length === 0) console.note(`quorate-check: there is no model for ${run.of}.`);
   const codes: ExitCode[] = [];
   const tables: Table[] = [];

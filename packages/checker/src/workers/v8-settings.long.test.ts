@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect, onTestFinished, test } from "vitest";
 import { EXIT } from "../exit.ts";
 import { Workplace } from "../testing/workplace.ts";
-import { FLAGS_FOR_SEARCHES, flagsForThread } from "./v8-settings.ts";
+import { FLAG_FOR_LONG_SEARCHES, FLAGS_FOR_SEARCHES, flagsForThread } from "./v8-settings.ts";
 
 const OPTIONS = execFileSync(process.execPath, ["--v8-options"], { encoding: "utf8" });
 
@@ -12,7 +12,7 @@ function defaultOf(flag: string) {
 }
 
 test("the gate survives if V8's settings change at any moment", async () => {
-  const ours = [...FLAGS_FOR_SEARCHES, ...flagsForThread(2 ** 40)];
+  const ours = [...FLAGS_FOR_SEARCHES, FLAG_FOR_LONG_SEARCHES, ...flagsForThread(2 ** 40)];
   const defaults = ours.map(defaultOf);
   expect(defaults).not.toContain(undefined);
   const at = new Workplace();

@@ -13,12 +13,20 @@ export const FLAGS_FOR_SEARCHES: readonly string[] = [
   "--semi-space-growth-factor=8",
   // The same line makes values that a search keeps, and later ones that it drops at once. V8 would put those among the old objects too.
   "--no-allocation-site-pretenuring",
-  // Otherwise V8 looks through all old objects whenever the tables and the frontier have grown by 64 MB.
-  "--external-memory-accounted-in-global-limit",
 ];
 
 export function setUpForSearches(): void {
   for (const flag of FLAGS_FOR_SEARCHES) setFlagsFromString(flag);
+}
+
+/**
+ * Otherwise V8 looks through all old objects whenever the tables and the frontier have grown by 64 MB. The gate does without it: its
+ * threads would keep the tables of many finished searches.
+ */
+export const FLAG_FOR_LONG_SEARCHES = "--external-memory-accounted-in-global-limit";
+
+export function setUpForLongSearches(): void {
+  setFlagsFromString(FLAG_FOR_LONG_SEARCHES);
 }
 
 /**
