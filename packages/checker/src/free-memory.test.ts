@@ -67,6 +67,14 @@ test.runIf(process.platform === "linux")("a set that has no memory to grow keeps
   expect(set.tables.capacity).toBe(7_000_000);
 });
 
+test.runIf(process.platform === "linux")("a set that has no memory for its reserved size grows as usual", () => {
+  const set = new VisitedSet();
+  set.reserve(50_000_000);
+  leave(50_000_000);
+  for (let n = 0; n < 900_000; n++) set.add(n, Math.imul(n, 0x9e3779b1));
+  expect([set.size, set.tables.capacity]).toEqual([900_000, Math.ceil(1.4 * 2 ** 20)]);
+});
+
 test.runIf(process.platform === "linux")("memory that can be moved to the disk is not full", () => {
   leave(0);
   expect([isMemoryFull(), hasMemoryFor(1_000_000_000)]).toEqual([true, false]);

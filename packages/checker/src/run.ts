@@ -88,7 +88,7 @@ const GRACE_MILLISECONDS = 500;
  * Explores `subject`. Calls `onProgress` a few times a second.
  *
  * @param share if several searches divide the work: the result then has only what this one found
- * @throws SubjectError if `subject` does not consist of plain data, or its initial states lack something
+ * @throws SubjectError if `subject` does not consist of plain data, its initial states lack something, or a function fails outside the search
  */
 export async function run(
   subject: Cluster | Model,
@@ -97,8 +97,16 @@ export async function run(
   signal?: AbortSignal,
   share?: Share,
 ): Promise<RunResult> {
-  const started = performance.now();
-  const begun: Call = { started, limits, onProgress, signal, share };
+  try {
+    return await runAllSearches(subject, { started: performance.now(), limits, onProgress, signal, share });
+  } catch (error) {
+    // Paths are run again for traces and reductions. A function that is not pure may show that only then.
+    throw error instanceof SpecError ? new SubjectError(error.message, false, error) : error;
+  }
+}
+
+async function runAllSearches(subject: Cluster | Model, begun: Call): Promise<RunResult> {
+  const { started, limits, signal } = begun;
   const { prepared, stop } = await prepare(subject, begun);
   const checksPurity = limits.checksPurity !== false || limits.checkpoint !== undefined;
   const opened = (): System => open(prepared, limits.seed, limits.noticesMissingFields, checksPurity);
@@ -272,10 +280,8 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   // One of several searches has not seen everything that nodes do, so it can't judge this.
   const fault = explorer.ending === null && shared?.isDivided !== true ? strayTimeout(system.timers()) : null;
   if (fault !== null) throw new SubjectError(fault, true);
-  const found = runningPaths(() => {
-    const runs = recorded === null ? [] : judgedRuns(system, recorded, explorer, end + GRACE_MILLISECONDS);
-    return resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
-  });
+  const runs = recorded === null ? [] : judgedRuns(system, recorded, explorer, end + GRACE_MILLISECONDS);
+  const found = resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
   // What a function has read is not noted if it has never returned.
   const tellsReads = limits.isBrief === true && isAlone && reduction === null && found.failure === null;
   const isStopped = found.failure !== null || (found.limit !== null && found.limit !== "max-depth");
@@ -317,16 +323,6 @@ function judgedRuns(
   if (stop === null) return results;
   explorer.ending = { type: "limit", limit: stop };
   return resultsOfRuns(system, graph, explorer);
-}
-
-/** Traces are found by running their paths again. A function that is not pure may show that only then. */
-function runningPaths<T>(work: () => T): T {
-  try {
-    return work();
-  } catch (error) {
-    if (error instanceof SpecError) throw new SubjectError(error.message, false, error);
-    throw error;
-  }
 }
 
 /** Reports a checkpoint that can't be used or saved as the user's error. */

@@ -184,7 +184,7 @@ export class Clocks {
       (so, { type, timer }) => (type === "setTimer" ? this.#set(so, timer) : without(so, timer)),
       clearsAll ? {} : (before ?? {}),
     );
-    // Most events leave the timers as they are, and the timers of one node are compared sooner than all are hashed.
+    // Most events leave the timers as they are, and to compare one node's is faster than to hash those of all.
     if (isEqual(timers, before)) return conditions;
     return this.#conditions.withTimeLeft(conditions, { ...timeLeft, [node]: timers });
   }

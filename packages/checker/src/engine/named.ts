@@ -25,19 +25,19 @@ export function named<T extends object>(what: string, record: T): T {
   return new Proxy<T>(record, handlers.getOrInsertComputed(what, rejectingUnknown));
 }
 
-/** By the name of a record. Most records are used for a single call. */
+/** By the name of a record. Most records are made for a single call, and a handler for each would be garbage. */
 const handlers = new Map<string, ProxyHandler<object>>();
 
 function rejectingUnknown(what: string): ProxyHandler<object> {
-  return { get: (target, field) => fieldOf(what, target, field) };
-}
-
-function fieldOf(what: string, record: object, field: string | symbol): unknown {
-  const value: unknown = (record as { readonly [field: string | symbol]: unknown })[field];
-  if (value !== undefined || field in record) return value;
-  if (field === IS_VIEW) return true;
-  if (typeof field === "string" && !PROBES.has(field)) reject(what, field, Object.keys(record));
-  return undefined;
+  return {
+    get: (target, field) => {
+      const value: unknown = (target as { readonly [field: string | symbol]: unknown })[field];
+      if (value !== undefined || field in target) return value;
+      if (field === IS_VIEW) return true;
+      if (typeof field === "string" && !PROBES.has(field)) reject(what, field, Object.keys(target));
+      return undefined;
+    },
+  };
 }
 
 /** Node's `util.inspect` calls this field of a proxy's target, with the proxy as `this`. */

@@ -36,18 +36,21 @@ test.each<[string, object]>([
   expect(failure?.error.message).toContain(`on input the state ${encode(failure?.trace.at(-1)?.state)}`);
 });
 
-test("an action that only changes its mind while a trace is made is the spec's fault too", async () => {
+test("an action that returns something else only while a trace is made is the spec's fault too", async () => {
   let isOver = false;
   const subject = model(
     { n: value<number>(0), items: setOf<string>() },
     {
       actions: (action) => ({
-        // It is evaluated 100 times in the search, and for the 128th time in the trace.
+        // The search evaluates it 100 times, so its 128th result is checked in the trace.
         idles: action((s) => (s.items.has("b") || !isOver ? undefined : { n: 0 })),
         counts: action(({ n }) => ({ n: n + 1, items: { add: [`${n}`] } })),
       }),
       always: { small: ({ n }) => !(isOver = n >= 100) },
     },
   );
-  await expect(run(subject)).rejects.toThrow(SubjectError);
+  const error: unknown = await run(subject).catch((thrown: unknown) => thrown);
+  expect(error).toBeInstanceOf(SubjectError);
+  // So the command exits with 75.
+  expect(error).toMatchObject({ isUnusable: false, message: expect.stringMatching(/^action idles is not pure/) });
 });

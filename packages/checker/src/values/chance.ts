@@ -10,6 +10,7 @@ let replaced: (() => number) | null = null;
 /** The same, also afterwards, since a function may have kept the one that stood in. */
 let trueRandom = Math.random;
 
+/** The first number that the running call gets. */
 let firstDraw = 0;
 
 /**

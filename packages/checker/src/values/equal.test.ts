@@ -30,7 +30,7 @@ test("a value that is not plain equals only itself", () => {
   expect(isEqual([date], [date])).toBe(true);
 });
 
-test("also after a comparison of interned values was interrupted", () => {
+test("a value that is not plain equals only itself after an interrupted comparison too", () => {
   const failing = Object.defineProperty({}, "field", { enumerable: true, get: () => expect.fail("stopped") });
   expect(() => compare(failing, { field: 1 })).toThrow("stopped");
   expect(isEqual(new Map([[1, 2]]), new Map())).toBe(false);

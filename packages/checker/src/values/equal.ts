@@ -43,6 +43,7 @@ function areItemsEqual(a: ArrayLike<unknown>, b: ArrayLike<unknown>, depth: numb
 }
 
 function areFieldsEqual(a: Fields, b: Fields, depth: number): boolean {
+  // `compare` only gets plain values.
   if (!comparesOrder && (!isRecord(a) || !isRecord(b))) return false;
   const order = comparesOrder ? Object.keys(b) : null;
   let fields = 0;

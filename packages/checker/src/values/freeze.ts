@@ -64,7 +64,7 @@ function freezeItems(list: readonly unknown[], earlier: readonly unknown[], dept
 
 function freezeFields(record: object, earlier: Parts, depth: number): number {
   let inside = 0;
-  // Freezing a part may change the record's shape. With `for ... in`, V8 then compiles this again, up to a thousand times in a gate.
+  // With `for ... in`, V8 can discard this function's code hundreds of times in a gate, see `node --trace-deopt`.
   const fields = Object.keys(record);
   for (let index = 0; index < fields.length; index++) {
     const field = fields[index] as string;

@@ -34,3 +34,33 @@ test("the gate survives if V8's settings change at any moment", async () => {
 
   expect(ended).toMatchObject({ code: EXIT.ok });
 });
+
+test.for([
+  { words: ["run", "./own/spec.ts"], isSet: true },
+  { words: ["--specs", "own"], isSet: false },
+])("only run lets V8 keep finished tables longer: $words", async ({ words, isSet }) => {
+  const at = new Workplace();
+  onTestFinished(() => at.remove());
+  // The tag changes with V8's settings.
+  at.write(
+    "tells.cjs",
+    `const { cachedDataVersionTag, setFlagsFromString } = require("node:v8");
+    if (require("node:worker_threads").isMainThread) process.on("exit", () => {
+      const before = cachedDataVersionTag();
+      setFlagsFromString(${JSON.stringify(FLAG_FOR_LONG_SEARCHES)});
+      console.error("was set:", before === cachedDataVersionTag());
+    });`,
+  );
+  at.write(
+    "own/spec.ts",
+    `import { model, spec, value } from "@quorate/checker";
+    export default spec({ about: "Stays.", build: () => model({ n: value(0) }, {
+      actions: (action) => ({ stay: action(() => ({ n: 0 })) }),
+      always: { zero: ({ n }) => n === 0 },
+    }) });`,
+  );
+
+  const { code, stderr } = await at.checkIn(".", words, { NODE_OPTIONS: "--require ./tells.cjs", NO_COLOR: "1" });
+
+  expect([code, /was set: (\w+)/.exec(stderr)?.[1]]).toEqual([EXIT.ok, String(isSet)]);
+});
