@@ -20,3 +20,6 @@ export function bundleModules(bundling: Bundling): Promise<Metafile>;
 
 /** Writes a single script, which finds its sources if it has the same place beside them. */
 export function bundleScript(bundling: Bundling): Promise<Metafile>;
+
+/** The same for the checker's engine, whose classes get another form: see `plain-fields.mjs`. */
+export function bundleEngine(bundling: Bundling): Promise<Metafile>;

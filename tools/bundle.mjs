@@ -75,6 +75,16 @@ export async function bundleScript(options) {
   return await bundle(options, SCRIPT, placeOf);
 }
 
+export async function bundleEngine(options) {
+  const metafile = await bundleScript(options);
+  const { withPlainFields } = await import("./plain-fields.mjs");
+  const [file, output] = Object.entries(metafile.outputs).find(([, { entryPoint }]) => entryPoint !== undefined);
+  const script = withPlainFields(readFileSync(join(ROOT, file), "utf8"));
+  writeFileSync(join(ROOT, file), script);
+  output.bytes = Buffer.byteLength(script);
+  return metafile;
+}
+
 async function bundle({ sources, base, folder, texts = new Map(), external = [], edit = unedited }, form, placeOf) {
   const { metafile } = await build({
     absWorkingDir: ROOT,

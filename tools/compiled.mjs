@@ -20,7 +20,7 @@ const { fileURLToPath, pathToFileURL } = require("node:url");
 const { CACHE, currentModules, hashOf, readRecord, ROOT } = require("./build-record.cjs");
 
 /** The files that decide what a build looks like. */
-const TOOLS = ["tools/compiled.mjs", "tools/build-record.cjs", "tools/bundle.mjs"];
+const TOOLS = ["tools/compiled.mjs", "tools/build-record.cjs", "tools/bundle.mjs", "tools/plain-fields.mjs"];
 
 /** A replaced build is kept for this time, since commands that run may still load parts of it. */
 const KEPT_MS = 3_600_000;
@@ -31,10 +31,11 @@ const KEPT_MS = 3_600_000;
  *
  * @param {string} name separates the builds of different scripts
  * @param {string} source a URL
+ * @param {"bundleScript" | "bundleEngine"} bundler the function of `bundle.mjs` that makes it
  */
-export async function compiledScript(name, source) {
+export async function compiledScript(name, source, bundler = "bundleScript") {
   await install();
-  const script = (await compiled(name, [source], true))[source];
+  const script = (await compiled(name, [source], bundler))[source];
   return script === undefined ? null : fileURLToPath(script);
 }
 
@@ -54,7 +55,7 @@ export async function compiledModules(name, sources) {
   process.setSourceMapsEnabled(true);
   // From version 22.1 on, Node also stores the machine's form of the code.
   module.enableCompileCache?.(join(CACHE, "v8"));
-  return await compiled(name, sources, false);
+  return await compiled(name, sources, "bundleModules");
 }
 
 /** `npx` installs a fresh clone only once, and not at all with npm's setting `ignore-scripts`. */
@@ -68,28 +69,27 @@ async function install() {
   }
 }
 
-async function compiled(name, sources, isScript) {
+async function compiled(name, sources, bundler) {
   const missing = sources.find((source) => !existsSync(fileURLToPath(source)));
   if (missing !== undefined) throw new Error(`${fileURLToPath(missing)} is to be compiled, but does not exist.`);
   const current = currentModules(name, sources);
   if (current !== null) return current;
   const folder = join(CACHE, name);
   try {
-    return await build(folder, sources, readRecord(folder), isScript);
+    return await build(folder, sources, readRecord(folder), bundler);
   } catch {
     return {};
   }
 }
 
-/** @param {boolean} isScript whether to build a single script for `runStored`, or else modules */
-async function build(folder, sources, previous, isScript) {
+/** @param {string} bundler the name of a function of `bundle.mjs`, which is loaded only for a build */
+async function build(folder, sources, previous, bundler) {
   const texts = new Map();
   // Other users may run the same clone, so this is not a temporary folder, which only its owner can read.
   const target = join(folder, `build-${randomUUID()}`);
   mkdirSync(target, { recursive: true });
   const options = { sources: sources.map((source) => fileURLToPath(source)), base: ROOT, folder: target, texts };
-  const { bundleModules, bundleScript } = await import("./bundle.mjs");
-  const { outputs, inputs } = await (isScript ? bundleScript(options) : bundleModules(options));
+  const { outputs, inputs } = await (await import("./bundle.mjs"))[bundler](options);
   const files = filesOf(Object.keys(inputs));
   const record = {
     root: ROOT,

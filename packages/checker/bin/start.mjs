@@ -35,7 +35,7 @@ export async function start(beginning) {
 async function engine() {
   if (!isClone) return fileURLToPath(new URL("../dist/run.cjs", import.meta.url));
   const { compiledScript } = await compiler();
-  return await compiledScript("engine", new URL("../src/run.ts", import.meta.url).href);
+  return await compiledScript("engine", new URL("../src/run.ts", import.meta.url).href, "bundleEngine");
 }
 
 const compiler = () => import(new URL("../../../tools/compiled.mjs", import.meta.url).href);

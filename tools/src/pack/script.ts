@@ -6,7 +6,7 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { bundleScript } from "../../bundle.mjs";
+import { bundleEngine, bundleScript } from "../../bundle.mjs";
 import { licencesOf } from "./licences.ts";
 
 const ROOT = fileURLToPath(new URL("../../..", import.meta.url));
@@ -45,7 +45,7 @@ export async function compileCommand(folder: string, dependencies: readonly stri
 
 /** Adds the checker's engine as a script, see `packages/checker/src/workers/fresh-engine.ts`. The parameters are as above. */
 export async function compileEngine(folder: string, dependencies: readonly string[]): Promise<void> {
-  await bundleScript({
+  await bundleEngine({
     sources: [join(folder, "src/run.ts")],
     base: join(folder, "src"),
     folder: join(folder, "dist"),
