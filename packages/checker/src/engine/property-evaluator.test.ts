@@ -96,6 +96,20 @@ test("a predicate that reads the bag is tested in every state", () => {
   expect(bench.judge(judge, [0, 0, 0, 4], [0, 0, 0, 4, 5])).toEqual({ ...SILENT, tested: ["bag"], violated: "bag" });
 });
 
+test("a state that is tested again for the bag's sake pushes no other one out of the cache", () => {
+  const bench = new Bench();
+  const slot = bench.predicate("slot", [new SlotRead(bench.to, 0)], () => true);
+  const bag = bench.predicate("bag", [new MembershipRead(bench.to, BAG_AT, 5)], () => true);
+  // Some of these have the same two places as the first state.
+  for (let other = 2; other < 1_000; other++) {
+    const judge = new PropertyEvaluator({ from: bench.from, to: bench.to, always: [slot, bag], sometimes: [] });
+    bench.judge(judge, null, [1, 0, 0]);
+    bench.judge(judge, [1, 0, 0], [other, 0, 0]);
+    bench.judge(judge, [other, 0, 0], [other, 0, 0, 4]);
+    expect(bench.judge(judge, [other, 0, 0], [1, 0, 0]).tested).toEqual(["bag"]);
+  }
+});
+
 test("a slot beyond the bits is part of the remainder", () => {
   const bench = new Bench();
   const far = bench.predicate("far", [new SlotRead(bench.to, 40)], ([word]) => word !== 9);

@@ -76,12 +76,12 @@ export class PropertyEvaluator {
 
   /** Judges the state at `to`: an initial state, or a successor of the one at `from`. This runs for nearly every state. */
   judge(isInitial: boolean): Judgement {
-    if (isInitial) return this.#test(ALL_PARTS);
+    if (isInitial) return this.#testAndKeep(ALL_PARTS);
     if (this.#parts === 0) return UNREMARKABLE;
     // The remainder is not compared, so predicates that read it are tested each time and not cached.
     const remainder = this.#parts & REMAINDER;
     if (this.#judged.has(this.#to, this.#from)) return remainder === 0 ? UNREMARKABLE : this.#test(remainder);
-    return this.#test(changedSlots(this.#from, this.#to, this.#slots) | remainder);
+    return this.#testAndKeep(changedSlots(this.#from, this.#to, this.#slots) | remainder);
   }
 
   /** Whether `judge` has to test each state, since predicates have read more than slots. */
@@ -98,6 +98,12 @@ export class PropertyEvaluator {
     return (this.#parts & changed) === 0 || this.#judged.hasAt(words, at, before, atBefore);
   }
 
+  #testAndKeep(parts: number): Judgement {
+    const judgement = this.#test(parts);
+    if (judgement.violated === null) this.#judged.add(this.#to);
+    return judgement;
+  }
+
   /** Tests the predicates that have read any of these parts. */
   #test(parts: number): Judgement {
     let reached: Watched[] | null = null;
@@ -112,7 +118,6 @@ export class PropertyEvaluator {
       if ((parts !== ALL_PARTS && (watched.parts & parts) === 0) || this.#holds(watched)) continue;
       return { reached: (reached ?? []).map(({ predicate }) => predicate), violated: watched.predicate };
     }
-    this.#judged.add(this.#to);
     return reached === null ? UNREMARKABLE : { reached: reached.map(({ predicate }) => predicate), violated: null };
   }
 
