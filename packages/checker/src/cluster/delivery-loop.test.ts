@@ -4,11 +4,12 @@ import { Explorer } from "../engine/explorer.ts";
 import type { Limits } from "../engine/limits.ts";
 import { systemOf } from "../subject.ts";
 import { assertUntilEnough } from "../testing/enough.ts";
-import { CUT, exploreInTurns } from "../testing/in-turns.ts";
+import { CUT, exploreInTurns, sum } from "../testing/in-turns.ts";
 import { randomGossip } from "../testing/random-gossip.ts";
 import type { Cluster } from "./cluster.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
+const IN_TURNS = { parts: 2, levelsAlone: 2, next: [1, 2, 1, 2, 1, CUT], statesATurn: 50 };
 
 /** A search that uses the flat loop from so many states on, and the number of states that it has expanded without it. */
 function searchOf(subject: Cluster, { isSecond, ...limits }: Limits & { isSecond: boolean }, flatFrom: number) {
@@ -62,7 +63,8 @@ test("after each slice, a search with the flat loop has found the same as one wi
 });
 
 test("several searches that share the work find the same with it", async () => {
-  const schedule = { parts: 2, levelsAlone: 2, next: [1, 2, 1, 2, 1, CUT], statesATurn: 50 };
+  // The loop has no recent states. With them the general code takes back fewer, gets further in a turn, and keeps other states.
+  const schedule = { ...IN_TURNS, hasRecent: false };
   const property = fc.property(randomGossip, ({ subject }) => {
     const findings = (flatFrom: number) =>
       exploreInTurns(subject(), { ...schedule, flatFrom }, { depthMax: 5 }).map((search) => [
@@ -75,6 +77,19 @@ test("several searches that share the work find the same with it", async () => {
         search.ending,
       ]);
     expect(findings(0)).toEqual(findings(NEVER));
+  });
+  await fc.assert(property, { numRuns: 40 });
+});
+
+test("with recent states too, they find together what one search without either finds", async () => {
+  const property = fc.property(randomGossip, ({ subject }) => {
+    const { explorer: alone } = searchOf(subject(), { isSecond: false, depthMax: 5 }, NEVER);
+    alone.recent = null;
+    alone.advance(NEVER);
+    fc.pre(alone.ending?.type !== "violated");
+    const searches = exploreInTurns(subject(), { ...IN_TURNS, flatFrom: 0 }, { depthMax: 5 });
+    const counts = [sum(searches, ({ distinct }) => distinct), sum(searches, ({ generated }) => generated)];
+    expect(counts).toEqual([alone.distinct, alone.generated]);
   });
   await fc.assert(property, { numRuns: 40 });
 });

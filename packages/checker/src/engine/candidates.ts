@@ -11,12 +11,12 @@ const WORDS = 6;
 
 /** With more states, the visited set is larger than a processor's own cache, so a single look-up waits long. */
 const MANY_STATES = 500_000;
-/** The least share of computed successors that have to be new. */
+/** The least share of looked-up successors that have to be new. */
 const NEW_MIN = { few: 0.75, many: 0.4 };
 
-/** Whether it pays to look successors up together, after so many were computed. Known ones are then written and judged too. */
-export function isWorthCollecting(distinct: number, computed: number): boolean {
-  return distinct > computed * (distinct > MANY_STATES ? NEW_MIN.many : NEW_MIN.few);
+/** Whether it pays to look successors up together, after so many were looked up. Known ones are then written and judged too. */
+export function isWorthCollecting(distinct: number, lookedUp: number): boolean {
+  return distinct > lookedUp * (distinct > MANY_STATES ? NEW_MIN.many : NEW_MIN.few);
 }
 
 /** Records how a new state was found, see `TraceLog`. */

@@ -19,6 +19,7 @@ import type { BrokenStep, Judgement } from "./property-evaluator.ts";
 import type { Notes } from "./notes.ts";
 import { emptyCursor } from "./system.ts";
 import { Quiescence } from "./quiescence.ts";
+import { RecentStates } from "./recent-states.ts";
 import type { Sink, StateDescription, System } from "./system.ts";
 import { Stretch } from "./stretch.ts";
 import type { FlatLoop } from "./stretch.ts";
@@ -70,6 +71,8 @@ export class Explorer implements Sink {
   isBetweenStates = false;
   /** From so many states on it uses a flat loop. In a smaller search, compiling that takes longer than it saves. */
   flatFrom = 30_000;
+  /** Spares the visited set most look-ups of known successors. Null for a search that does without. */
+  recent: RecentStates | null = new RecentStates();
 
   readonly #system: System;
   /** Parts of the system. Systems are of many classes, so V8 reads their fields slowly. */
@@ -102,6 +105,8 @@ export class Explorer implements Sink {
   /** Whether successors are looked up together. Known ones are then written and judged too, so it only pays if there are few. */
   #collects = false;
   readonly #candidates = new Candidates();
+  /** The number of successors that were among the recent states. */
+  #recalled = 0;
   /** Null until the search is large enough, and if the system has none. */
   #flatLoop: FlatLoop | null = null;
   readonly #stretch: Stretch;
@@ -252,6 +257,7 @@ export class Explorer implements Sink {
     if (part !== 0) {
       this.generated = 0;
       this.passedOver = 0;
+      this.#recalled = 0;
       this.isConstrained = false;
       this.quiescent = 0;
       this.outOfBudget = 0;
@@ -505,8 +511,20 @@ export class Explorer implements Sink {
     const from = this.#from;
     // A step that changes nothing needs no look-up. Some models have more of them than of all others.
     const isThere = lo === from.lo && hi === from.hi;
-    if (!isThere && (this.#collects || !this.#visited.has(lo, hi))) return false;
+    if (!isThere && !this.#recognizes(lo, hi)) return false;
     this.#count(action);
+    return true;
+  }
+
+  /** Whether a state is known. While successors are looked up together, only recent ones are recognized. */
+  #recognizes(lo: number, hi: number): boolean {
+    const { recent } = this;
+    if (recent !== null && recent.has(lo, hi)) {
+      this.#recalled++;
+      return true;
+    }
+    if (this.#collects || !this.#visited.has(lo, hi)) return false;
+    recent?.add(lo, hi);
     return true;
   }
 
@@ -533,6 +551,7 @@ export class Explorer implements Sink {
       if (!this.#visited.has(lo, hi)) this.#judgeLast(isInitial);
     } else if (this.#collects || this.#visited.add(lo, hi)) {
       const { at } = this;
+      this.recent?.add(lo, hi);
       this.#frontier.push(length, lo, hi, notes);
       this.at = this.#frontier.at;
       if (this.#collects) this.#candidates.add(lo, hi, at, this.#parent, this.#ordinal - 1, action);
@@ -630,10 +649,7 @@ export class Explorer implements Sink {
       this.#mayDescend = !this.#isOneOfSeveral;
       this.passesOver = this.#judgesByFingerprint && !this.#mustWake;
       this.#mustWake = false;
-      const isTested = !this.#judgesByFingerprint || this.#constraint !== null;
-      this.#collects = !isTested && isWorthCollecting(this.#visited.size, this.generated - this.passedOver);
-      if (this.#collects && !this.#judgesQuiescent && this.#visited.size >= this.flatFrom)
-        this.#flatLoop ??= this.#system.flatLoop?.() ?? null;
+      this.#chooseLookUps();
     }
     this.#parent = index;
     this.#ordinal = 0;
@@ -655,6 +671,17 @@ export class Explorer implements Sink {
     if (index + 1 === this.#levelEnd) this.#settle();
     if (this.#frontier.size === 0) this.done = true;
     if (this.#visited.size + this.#candidates.size >= this.#room) this.isPaused = true;
+  }
+
+  /** Decides for the next level whether successors are looked up together, and whether by a flat loop. */
+  #chooseLookUps(): void {
+    const { size } = this.#visited;
+    const hasConstraint = this.#constraint !== null;
+    // A constraint leaves few transitions asleep, so only the recent states can keep most known successors away.
+    const mayCollect = this.#judgesByFingerprint && (!hasConstraint || this.recent !== null);
+    this.#collects = mayCollect && isWorthCollecting(size, this.generated - this.passedOver - this.#recalled);
+    if (this.#collects && !hasConstraint && !this.#judgesQuiescent && size >= this.flatFrom)
+      this.#flatLoop ??= this.#system.flatLoop?.() ?? null;
   }
 
   /** Lets the flat loop expand fewer than `left` states, and returns how many. The last one of a level is left to `#expand`. */

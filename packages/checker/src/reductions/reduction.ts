@@ -138,7 +138,7 @@ export class Reduction {
   begin(): Explorer {
     if (this.#dead === null) return this.#explore(false);
     const system = this.#symmetry?.over(this.#system) ?? this.#system;
-    return new Explorer(system, { ...this.#limits, statesMax: Math.min(this.#fullFirst, this.#statesMax) }, true);
+    return searchOf(system, { ...this.#limits, statesMax: Math.min(this.#fullFirst, this.#statesMax) });
   }
 
   /**
@@ -236,7 +236,7 @@ export class Reduction {
     this.#isScouting = true;
     // It has to meet the steps of states with exchanged names too.
     const system = this.#symmetry?.checked ?? this.#system;
-    return new Explorer(new ScoutedSystem(system, this.#system, dead), { statesMax: SCOUTED * this.#fullFirst }, true);
+    return searchOf(new ScoutedSystem(system, this.#system, dead), { statesMax: SCOUTED * this.#fullFirst });
   }
 
   /** The number of states that were found and not expanded, see `CoveredStates`. */
@@ -286,7 +286,7 @@ export class Reduction {
     const below = this.#pruned ?? this.#system;
     const system = this.#symmetry?.over(below) ?? below;
     if (this.#isShort) this.#shortcuts?.begin(system.always);
-    return new Explorer(system, this.#limits, true);
+    return searchOf(system, this.#limits);
   }
 
   /** The dead messages of the next search. More of them are dead if equivalent local states count as one. */
@@ -326,4 +326,14 @@ function endingOf(ending: Ending | null, found: Ending | null, full: FullPath): 
 
 function readsMessages({ parts }: StatePredicate): boolean {
   return (parts & REMAINDER) !== 0;
+}
+
+/**
+ * A search that pauses before each level. It has no recent states: what a reduction learns may depend on which successors are
+ * recognized as known before they are written, and so may the reduced counts in users' manifests.
+ */
+function searchOf(system: System, limits: Limits): Explorer {
+  const explorer = new Explorer(system, limits, true);
+  explorer.recent = null;
+  return explorer;
 }

@@ -18,17 +18,20 @@ export interface Schedule {
   readonly statesATurn?: number;
   /** See `Explorer.flatFrom`. */
   readonly flatFrom?: number;
+  /** See `Explorer.recent`. By default true. */
+  readonly hasRecent?: boolean;
 }
 
 /** Expands some states in each turn, until all are done or past the run of a finding. */
 export function exploreInTurns(
   subject: Cluster | Model,
-  { parts, levelsAlone, next, statesATurn = 1, flatFrom }: Schedule,
+  { parts, levelsAlone, next, statesATurn = 1, flatFrom, hasRecent = true }: Schedule,
   limits: Limits = {},
 ): Explorer[] {
   const searches = Array.from({ length: parts }, () => new Explorer(systemOf(subject), limits, true));
   for (const search of searches) {
     search.flatFrom = flatFrom ?? search.flatFrom;
+    if (!hasRecent) search.recent = null;
     for (let level = 0; level < levelsAlone && !search.done; level++) {
       search.resume(Number.POSITIVE_INFINITY);
       while (!search.done && !search.isPaused) search.advance(10);
