@@ -6,18 +6,20 @@ import { getLineInfo, parse } from "acorn";
 
 export function withPlainFields(script) {
   const nodes = nodesIn(parse(script, { ecmaVersion: "latest" }));
-  const unfit = nodes.find(isUnfit);
+  const variables = new Map(
+    nodes.filter(({ type }) => type === "VariableDeclarator").map(({ init, id }) => [init, id]),
+  );
+  const namesOf = (node) => [node.id, variables.get(node)].flatMap((id) => id?.name ?? []);
+  const classes = nodes.filter(isClass);
+  const names = new Set(classes.flatMap(namesOf));
+  const unfit = nodes.find((node) => isUnfit(node, names));
   if (unfit !== undefined) {
     const { line } = getLineInfo(script, unfit.start);
     throw new Error(`Line ${line} of the script can't get plain fields: see \`isUnfit\` in tools/plain-fields.mjs.`);
   }
-  const classes = nodes.filter(isClass);
   const parents = new Set(classes.flatMap(({ superClass }) => superClass?.name ?? []));
-  const variables = new Map(
-    nodes.filter(({ type }) => type === "VariableDeclarator").map(({ init, id }) => [init, id]),
-  );
   // A class and its parent may have private fields of the same name.
-  const isParent = (node) => parents.has(node.id?.name) || parents.has(variables.get(node)?.name);
+  const isParent = (node) => namesOf(node).some((name) => parents.has(name));
   const characters = script.split("");
   for (const node of classes) if (!isParent(node)) change(node, characters);
   return characters.join("");
@@ -38,12 +40,14 @@ function change({ body, superClass }, characters) {
   }
 }
 
-/** Whether a node could mean something else afterwards. */
-function isUnfit(node) {
+/** Whether a node could mean something else afterwards. @param classes the names of the script's own classes */
+function isUnfit(node, classes) {
   if (node.type === "MemberExpression") return !node.computed && node.property.name.startsWith("$");
   if (node.type === "BinaryExpression") return isPrivateName(node.left);
   if (!isClass(node)) return false;
-  return (node.superClass !== null && node.superClass.type !== "Identifier") || nodesIn(node.body).some(isClass);
+  const parent = node.superClass?.name ?? "";
+  const hasUnknownParent = node.superClass !== null && !classes.has(parent) && !(parent in globalThis);
+  return hasUnknownParent || nodesIn(node.body).some(isClass);
 }
 
 const isClass = ({ type }) => type === "ClassExpression" || type === "ClassDeclaration";

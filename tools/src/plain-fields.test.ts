@@ -40,6 +40,7 @@ test("a field still hides a getter of the parent", () => {
 test.each([
   ["a class in a class", "class A{#n;a(){return class{#n}}}"],
   ["a parent without a name", "class A extends parentOf(B){}"],
+  ["a parent by another name", "class A{#n=1};const P=A;class B extends P{#n=2}"],
   ["a test for a private field", "class A{#n;static is(a){return #n in a}}"],
   ["a name that a private one would get", "class A{#n;a(){return this.$n}}"],
 ])("refuses %s", (_, script) => {

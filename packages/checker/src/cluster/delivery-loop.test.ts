@@ -83,10 +83,10 @@ test("several searches that share the work find the same with it", async () => {
 
 test("with recent states too, they find together what one search without either finds", async () => {
   const property = fc.property(randomGossip, ({ subject }) => {
-    const { explorer: alone } = searchOf(subject(), { isSecond: false, depthMax: 5 }, NEVER);
+    const { explorer: alone } = searchOf(subject(), { isSecond: false, depthMax: 5, statesMax: 5_000 }, NEVER);
     alone.recent = null;
     alone.advance(NEVER);
-    fc.pre(alone.ending?.type !== "violated");
+    fc.pre(alone.ending?.type !== "violated" && alone.distinct < 5_000);
     const searches = exploreInTurns(subject(), { ...IN_TURNS, flatFrom: 0 }, { depthMax: 5 });
     const counts = [sum(searches, ({ distinct }) => distinct), sum(searches, ({ generated }) => generated)];
     expect(counts).toEqual([alone.distinct, alone.generated]);

@@ -28,7 +28,9 @@ test("only a fingerprint that was added is recent, and the last one always is", 
 /** All that a search has found, and how many of its successors were written. */
 function searchOf(subject: Cluster | Model, hasRecent: boolean, statesMax: number) {
   const explorer = new Explorer(systemOf(subject), { statesMax });
-  if (!hasRecent) explorer.recent = null;
+  // A flat loop knows no constraint, so it must stay off beside one.
+  if (hasRecent) explorer.flatFrom = 0;
+  else explorer.recent = null;
   let written = 0;
   const emit = explorer.emit.bind(explorer);
   explorer.emit = (...successor) => {

@@ -163,3 +163,14 @@ test("a search of limited depth finds all violations that are as near", () => {
     "unread histories and equivalent local states: with them, a violation may lie deeper",
   ]);
 });
+
+test("none of a reduction's searches has recent states, which could change its counts", () => {
+  const reduction = new Reduction(new ClusterSystem(room(), new Hasher(0)), {}, null, false, 1);
+  const searches = new Set<Explorer>();
+  for (let explorer = reduction.begin(); !explorer.done; explorer = reduction.follow(explorer)) {
+    searches.add(explorer);
+    explorer.advance(1);
+  }
+  expect(searches.size).toBeGreaterThan(1);
+  for (const { recent } of searches) expect(recent).toBeNull();
+});
