@@ -1,5 +1,6 @@
 /** Tests `tools/plain-fields.mjs`. */
 
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { runInNewContext } from "node:vm";
@@ -55,4 +56,20 @@ test("the engine is built in that form", async () => {
   expect(script.toString()).toContain("this.$visited");
   expect(script.toString()).not.toContain("this.#");
   expect(Object.values(outputs).find(({ entryPoint }) => entryPoint !== undefined)?.bytes).toBe(script.length);
+});
+
+// If that build failed, the command would make another engine without a word, and only be slower.
+test("the command searches with that engine", () => {
+  const folder = plant({
+    "stack.ts": `
+      import { model, spec, value } from "@quorate/checker";
+      Error.stackTraceLimit = 50;
+      const tells = () => (console.error(new Error().stack), true);
+      const build = () => model({ n: value(0) }, { actions: () => ({}), always: { tells }, deadlock: "allowed" });
+      export default spec({ about: "Prints its callers.", parameters: {}, build });
+    `,
+  });
+  const command = fileURLToPath(new URL("../../packages/checker/bin/check.mjs", import.meta.url));
+  const { stderr } = spawnSync(process.execPath, [command, "run", "stack.ts"], { cwd: folder, encoding: "utf8" });
+  expect(stderr).toContain("Explorer.$judgeLast");
 });

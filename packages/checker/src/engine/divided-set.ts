@@ -42,7 +42,7 @@ export class DividedSet {
   readonly #compared: readonly VisitedSet[];
   readonly #own: VisitedSet;
   /** What this search has found since the last exchange, if that is compared at once. */
-  #recent: VisitedSet | null = null;
+  #sinceExchange: VisitedSet | null = null;
   /** How often a state was found that was among them. */
   #repeats = 0;
   #fingerprints: Int32Array = sharedWords(2 * FIRST_OFFERS);
@@ -102,7 +102,7 @@ export class DividedSet {
 
   /** Adds a state, unless it is known to have been found. */
   add(lo: number, hi: number): boolean {
-    if (this.#recent !== null && !this.#recent.add(lo, hi)) {
+    if (this.#sinceExchange !== null && !this.#sinceExchange.add(lo, hi)) {
       this.#repeats++;
       return false;
     }
@@ -116,7 +116,7 @@ export class DividedSet {
 
   /** Whether a state is known to have been found. */
   has(lo: number, hi: number): boolean {
-    if (this.#recent?.has(lo, hi) === true) return true;
+    if (this.#sinceExchange?.has(lo, hi) === true) return true;
     const parts = this.#compared.length;
     return (this.#compared[partAt(hi, parts)] as VisitedSet).has(lo, Math.imul(hi, parts));
   }
@@ -146,7 +146,7 @@ export class DividedSet {
   /** Begins with the next states, after an exchange. @param taken how many of the offered states were known */
   goOn(taken: number): void {
     const isOftenKnown = taken + this.#repeats > (this.offered + this.#repeats) * KNOWN_MAX;
-    this.#recent = isOftenKnown ? new VisitedSet() : null;
+    this.#sinceExchange = isOftenKnown ? new VisitedSet() : null;
     this.#repeats = 0;
     this.size -= taken;
     this.offered = 0;
