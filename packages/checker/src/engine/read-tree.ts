@@ -1,5 +1,6 @@
 import type { Cursor } from "./frontier.ts";
 import { ABSENT } from "./pair-map.ts";
+import { isInBag, MembershipRead } from "./reads.ts";
 import type { Read } from "./reads.ts";
 import type { Guide, Log } from "./recorder.ts";
 import { emptyCursor } from "./system.ts";
@@ -26,6 +27,13 @@ const NOWHERE = 0;
 /** The place of the link to the root. */
 const ROOT = 0;
 
+/** The low bits of a read's code tell its kind: a slot of the first state or of the second, or an element of the first one's bag. */
+const KIND_BITS = 2;
+const KIND = (1 << KIND_BITS) - 1;
+const FIRST_SLOT = 0;
+const SECOND_SLOT = 1;
+const ELEMENT = 2;
+
 const NO_STATE: Cursor = emptyCursor();
 
 /**
@@ -42,6 +50,7 @@ export class ReadTree {
   /** The states that slots are read from. A function reads one state, or the two of a step. */
   #first = NO_STATE;
   #second = NO_STATE;
+  #bagAt = 0;
   /** The parts of the state on which the last result of `find` depends. */
   partsFound = 0;
 
@@ -57,8 +66,9 @@ export class ReadTree {
       if (what < 0) {
         key = (this.#asked[~what] as Read).key();
         if (key === ABSENT) return ABSENT;
-      } else if ((what & 1) === 0) key = words[at + (what >> 1)] as number;
-      else key = this.#second.words[this.#second.at + (what >> 1)] as number;
+      } else if ((what & KIND) === FIRST_SLOT) key = words[at + (what >> KIND_BITS)] as number;
+      else if ((what & KIND) === ELEMENT) key = +isInBag(this.#first, this.#bagAt, what >> KIND_BITS);
+      else key = this.#second.words[this.#second.at + (what >> KIND_BITS)] as number;
       const next = tree[edgeOf(tree, node, key) + 1] as number;
       if (next === NOWHERE) return ABSENT;
       if (next < 0) {
@@ -117,14 +127,18 @@ export class ReadTree {
     tree[link] = node;
   }
 
-  /** A slot of one of the two states as a number, so that no object is needed to read it. Any other read has a negative one. */
+  /** A slot or an element as a number, so that no object is needed to read it. Any other read has a negative one. */
   #codeOf(read: Read): number {
     const { slot } = read;
     if (slot !== null) {
       if (this.#first === NO_STATE) this.#first = slot.cursor;
-      if (this.#first === slot.cursor) return slot.slot * 2;
+      if (this.#first === slot.cursor) return (slot.slot << KIND_BITS) | FIRST_SLOT;
       if (this.#second === NO_STATE) this.#second = slot.cursor;
-      if (this.#second === slot.cursor) return slot.slot * 2 + 1;
+      if (this.#second === slot.cursor) return (slot.slot << KIND_BITS) | SECOND_SLOT;
+    } else if (read instanceof MembershipRead) {
+      if (this.#first === NO_STATE) this.#first = read.cursor;
+      this.#bagAt = read.bagAt;
+      if (this.#first === read.cursor) return (read.element << KIND_BITS) | ELEMENT;
     }
     // The number is another tree's if that read is another one. A map would be full after 2^24 of them.
     if (this.#asked[read.number] !== read) read.number = this.#asked.push(read) - 1;

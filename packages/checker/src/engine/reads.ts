@@ -173,18 +173,18 @@ export class MembershipRead implements Read {
   readonly part: number = REMAINDER;
   readonly slot = null;
   number = 0;
-  readonly #cursor: Cursor;
-  readonly #bagAt: number;
-  readonly #element: number;
+  readonly cursor: Cursor;
+  readonly bagAt: number;
+  readonly element: number;
 
   constructor(cursor: Cursor, bagAt: number, element: number) {
-    this.#cursor = cursor;
-    this.#bagAt = bagAt;
-    this.#element = element;
+    this.cursor = cursor;
+    this.bagAt = bagAt;
+    this.element = element;
   }
 
   key(): number {
-    return isInBag(this.#cursor, this.#bagAt, this.#element) ? 1 : 0;
+    return isInBag(this.cursor, this.bagAt, this.element) ? 1 : 0;
   }
 
   ask(): number {
@@ -194,7 +194,7 @@ export class MembershipRead implements Read {
   share(): void {}
 
   asksAs(other: Read): boolean {
-    return other instanceof MembershipRead && other.#cursor === this.#cursor && other.#element === this.#element;
+    return other instanceof MembershipRead && other.cursor === this.cursor && other.element === this.element;
   }
 }
 
