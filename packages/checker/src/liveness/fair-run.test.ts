@@ -27,7 +27,8 @@ test("a run may stay in the only state of a component in which a missed strong t
     for (const { target, task } of ofState) graph.addTransition(target, task, 0, 0);
   }
   graph.close();
-  expect(findFairRun(graph, tasks, waitingStates(graph, 0), true)).toEqual({ path: [0], loop: [0] });
+  const waiting = waitingStates(graph, 0);
+  expect(findFairRun(graph, tasks, waiting, waiting.states, true)).toEqual({ path: [0], loop: [0] });
 });
 
 /** The steps of each action, from one letter to another. A run begins at a, and its goal is z. */

@@ -20,10 +20,17 @@ export interface Run {
 /**
  * A run through waiting states in which every task is treated fairly, or null.
  *
+ * @param afterLoops those of them that may be on a loop, see `statesAfterLoops`
  * @param heedsBounds whether a transition that leads out of the model counts as possible. It does in the system. Without it, the
  *   result shows whether the model's bounds are the only reason why there is no such run
  */
-export function findFairRun(whole: Edges, tasks: Tasks, { states, before }: Waiting, heedsBounds: boolean): Run | null {
+export function findFairRun(
+  whole: Edges,
+  tasks: Tasks,
+  { states, before }: Waiting,
+  afterLoops: Int32Array,
+  heedsBounds: boolean,
+): Run | null {
   const graph = whole.races.isEmpty ? whole : withOwnTargets(whole);
   const owed = new OwedTasks(graph, tasks, heedsBounds);
   const pathTo = (state: number): readonly number[] => {
@@ -33,10 +40,11 @@ export function findFairRun(whole: Edges, tasks: Tasks, { states, before }: Wait
   };
   const end = states.find((state) => owed.isNothingOwedIn(state));
   if (end !== undefined) return { path: pathTo(end), loop: [] };
+  if (afterLoops.length === 0) return null;
 
   const components = new Components(graph);
   const fair = new Set<number>();
-  const left: Int32Array[] = [states];
+  const left: Int32Array[] = [afterLoops];
   for (let set = left.pop(); set !== undefined; set = left.pop()) {
     components.divide(set, (component, number) => {
       // A run can't end in any of these states, so it has to take some transition between them.
@@ -47,10 +55,10 @@ export function findFairRun(whole: Edges, tasks: Tasks, { states, before }: Wait
       else if (rest.length > 0) left.push(rest);
     });
   }
-  const entry = states.find((state) => fair.has(components.setOf[state] as number));
+  const entry = afterLoops.find((state) => fair.has(components.setOf[state] as number));
   if (entry === undefined) return null;
   const set = components.setOf[entry];
-  const component = states.filter((state) => components.setOf[state] === set);
+  const component = afterLoops.filter((state) => components.setOf[state] === set);
   // If bounds were ignored, the loop would owe steps that lead out of the model.
   return { path: pathTo(entry), loop: heedsBounds ? loopThrough(graph, tasks, component, entry) : [] };
 }

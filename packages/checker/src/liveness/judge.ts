@@ -1,4 +1,5 @@
 import type { GoalProperty, Tasks } from "../engine/system.ts";
+import { statesAfterLoops } from "./after-loops.ts";
 import { findFairRun } from "./fair-run.ts";
 import type { Run } from "./fair-run.ts";
 import { OUTSIDE } from "./graph.ts";
@@ -62,7 +63,8 @@ function breakingRun(
     case "eventually":
     case "leadsTo": {
       const waiting = waitingStates(graph, index);
-      return (heedsBounds) => findFairRun(graph, tasks, waiting, heedsBounds);
+      const afterLoops = statesAfterLoops(graph, waiting.states);
+      return (heedsBounds) => findFairRun(graph, tasks, waiting, afterLoops, heedsBounds);
     }
   }
 }
