@@ -46,6 +46,8 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   // One of them must not hide the results of all others.
   const unloadable: { readonly files: SpecFiles; readonly error: UserError }[] = [];
   const specs = listSpecs(folder);
+  // Loading the specs keeps this thread busy. The others can compile their engines meanwhile.
+  await pool.ready;
   await loadCompiled(specs);
   for (const files of specs) {
     if (!existsSync(files.manifestFile)) {

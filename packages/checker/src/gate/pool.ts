@@ -52,18 +52,18 @@ export type JobEnd = JobResult | UserError;
 export class Pool {
   readonly #threads: readonly Thread[];
   /** Resolves when all threads have their engine. */
-  readonly #engines: Promise<void>;
+  readonly ready: Promise<void>;
 
   /** @param threadsMax more are not needed */
   constructor(threadsMax: number = Number.POSITIVE_INFINITY) {
     const length = Math.min(availableParallelism(), threadsMax);
     setUpForSearches();
     this.#threads = Array.from({ length }, () => new Thread());
-    this.#engines = engineSource().then((source) => {
+    this.ready = engineSource().then((source) => {
       for (const thread of this.#threads) thread.useEngine(source);
     });
     // `doJobs` waits for it too, and reports the error.
-    this.#engines.catch(() => {});
+    this.ready.catch(() => {});
   }
 
   /**
@@ -93,7 +93,7 @@ export class Pool {
     const queue = new JobQueue(jobs, usersSpecs);
     const work = async (thread: Thread): Promise<void> => {
       try {
-        await this.#engines;
+        await this.ready;
         while (!signal.aborted) {
           if (queue.wouldRestartToHelp(thread)) {
             thread.leaveSpec();

@@ -4,7 +4,7 @@ import { realpathSync } from "node:fs";
 import { createRequire } from "node:module";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { BuildOptions, OnResolveResult, Plugin } from "esbuild";
+import type { BuildOptions, OnResolveResult, Plugin, ResolveResult } from "esbuild";
 import { AS_IN_NODE, usersConditions } from "../catalog/resolving.ts";
 import { esbuild, withLessCollecting } from "../esbuild.ts";
 import { PLACE_NAMES } from "./place.ts";
@@ -65,10 +65,14 @@ export function withoutChecker(instead: OnResolveResult): Plugin {
     name: "without-checker",
     setup: (bundler) => {
       const own = fileURLToPath(new URL("../../src/index.ts", import.meta.url));
+      // esbuild reads all folders on the way again for each question.
+      const answers = new Map<string, Promise<ResolveResult>>();
       bundler.onResolve({ filter: new RegExp(`^${CHECKER}$`) }, async ({ path, pluginData, ...place }) => {
         // The call of `resolve` below comes here too.
         if (pluginData === instead) return undefined;
-        const found = await bundler.resolve(path, { ...place, pluginData: instead });
+        const found = await answers.getOrInsertComputed(`${place.kind} ${place.resolveDir}`, () =>
+          bundler.resolve(path, { ...place, pluginData: instead }),
+        );
         return found.path === realpathSync(own) ? instead : found;
       });
     },
