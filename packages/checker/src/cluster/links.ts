@@ -46,6 +46,14 @@ export class Links {
     return queue === EMPTY ? ABSENT : this.#link(link).head(queue);
   }
 
+  /** Whether any of the queues that begin at `at` has a message. */
+  hasMessages(words: Int32Array, at: number): boolean {
+    let queues = EMPTY;
+    // A processor can't predict which one, so the loop has no branch for it.
+    for (let link = 0; link < this.#links.length; link++) queues |= words[at + link] as number;
+    return queues !== EMPTY;
+  }
+
   /** The queue without its head. */
   tail(link: number, queue: number): number {
     return this.#link(link).tail(queue);

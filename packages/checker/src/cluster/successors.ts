@@ -4,6 +4,7 @@
  */
 
 import { copyWords } from "../engine/copy-words.ts";
+import { ALL_PARTS, partOf, partsFrom } from "../engine/reads.ts";
 import type { FingerprintedCursor, Sink } from "../engine/system.ts";
 import type { Table } from "../engine/table.ts";
 import { NO_ENVELOPE, putInOrder } from "./bag.ts";
@@ -56,6 +57,8 @@ export class SuccessorWriter {
   isNodeStepBroken = false;
   /** The parts that refinements read, if there are any. */
   refined: RefinedParts | null = null;
+  /** See `Sink.wantedParts`. */
+  wantedParts: number = ALL_PARTS;
 
   constructor(parts: {
     readonly from: FingerprintedCursor;
@@ -127,6 +130,10 @@ export class SuccessorWriter {
       hi = (hi + (histories.hi[after] as number) - (histories.hi[before] as number)) | 0;
     }
     if (this.refined?.hasToTest(node, outcome, before, after, conditions) === true) this.isSuspect = true;
+    if (this.wantedParts !== ALL_PARTS && !this.#isWanted(node, after !== before)) {
+      sink.countSleeping(action);
+      return false;
+    }
     const { sleepers } = this;
     sleepers.transition(after !== before, after);
     // A duplicate can't change places with the delivery of the same message, which takes that away.
@@ -174,6 +181,13 @@ export class SuccessorWriter {
     else sleepers.follow(node, what, outcome, conditions);
     const length = this.#writeBag(sink, record, place);
     return sink.emit(length, lo, hi, sleepers.after, action, detail) && this.#isTested();
+  }
+
+  /** Whether the last step may change a wanted part, or has to be tested. No property can read the clients' slots. */
+  #isWanted(node: number, isHeard: boolean): boolean {
+    const { historyAt, conditionsAt } = this.#layout;
+    const changed = (node === NONE ? 0 : partOf(node)) | partsFrom(isHeard ? historyAt : conditionsAt);
+    return this.isSuspect || (changed & this.wantedParts) !== 0;
   }
 
   /** Whether the last step need not be tested in other states. */

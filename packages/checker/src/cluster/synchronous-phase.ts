@@ -34,6 +34,8 @@ interface Parts {
   readonly clients: Clients;
   readonly clocks: Clocks;
   readonly forgeries: Forgeries;
+  /** Whether a step can wait for the disk. */
+  readonly writesLater: boolean;
 }
 
 export class SynchronousPhase {
@@ -123,17 +125,19 @@ export class SynchronousPhase {
 
   successors(sink: Sink, conditions: number): void {
     this.#parts.writer.sleepers.begin(NO_NOTES);
-    const moments = this.#moments(conditions);
+    const { clocks, forgeries } = this.#parts;
+    const isBusy = this.#isBusy();
+    // No time passes while the cluster is busy.
+    const moments = isBusy ? [conditions] : clocks.momentsOfOthers(conditions);
     this.#takesTime = false;
     this.#deliveries(sink, conditions);
     this.#nodeOptions(sink, conditions, moments);
-    this.#nextTimeouts(sink, conditions);
+    if (!isBusy) this.#nextTimeouts(sink, conditions);
     this.#takesTime = false;
     this.#requests(sink, moments);
-    const { clocks, forgeries } = this.#parts;
     if (!forgeries.arePossible) return;
     // A liar is not in step with any timer, whatever the phases.
-    forgeries.successors(sink, null, this.#isBusy() ? moments : clocks.allMoments(conditions), (moment, outcome) => {
+    forgeries.successors(sink, null, isBusy ? moments : clocks.allMoments(conditions), (moment, outcome) => {
       this.#takesTime = moment !== conditions;
       this.#moment = moment;
       return clocks.after(moment, outcome);
@@ -143,11 +147,6 @@ export class SynchronousPhase {
   /** Whether a timeout may come next. Only then does a crash count as time: otherwise it would have to happen. */
   #awaitsTimer(conditions: number): boolean {
     return this.#parts.clocks.hasTimers(conditions) && !this.#isBusy();
-  }
-
-  /** The conditions in which something may happen that has no time of its own. No time passes while the cluster is busy. */
-  #moments(conditions: number): readonly number[] {
-    return this.#isBusy() ? [conditions] : this.#parts.clocks.momentsOfOthers(conditions);
   }
 
   #deliveries(sink: Sink, conditions: number): void {
@@ -173,7 +172,7 @@ export class SynchronousPhase {
   /** Flushes and restarts; also crashes, if the cluster has been synchronous since the start. */
   #nodeOptions(sink: Sink, conditions: number, moments: readonly number[]): void {
     const { from, outcomes, writer, options, clocks } = this.#parts;
-    for (const node of options.active) {
+    for (const node of options.activeIn(conditions)) {
       const local = from.words[from.at + node] as number;
       for (const option of options.of(node, local, conditions)) {
         const { type } = outcomes.happenings.value(option.happening);
@@ -196,11 +195,9 @@ export class SynchronousPhase {
 
   /** Whether messages are in flight, or writes on their way to a disk. No timer fires before them. */
   #isBusy(): boolean {
-    const { from, layout, outcomes, links } = this.#parts;
-    const { words, at } = from;
-    for (let link = 0; link < links.count; link++) {
-      if (links.head(link, words[at + layout.linksAt + link] as number) !== ABSENT) return true;
-    }
+    const { from, layout, outcomes, links, writesLater } = this.#parts;
+    if (links.hasMessages(from.words, from.at + layout.linksAt)) return true;
+    if (!writesLater) return false;
     for (let node = 0; node < outcomes.nodes; node++) {
       const local = this.#local(node);
       if (local.status === "up" && local.behind !== null) return true;
@@ -210,11 +207,10 @@ export class SynchronousPhase {
 
   /** Emits the timeouts that may come next, unless they and all later ones change only the clocks. */
   timeouts(sink: Sink, conditions: number): void {
-    if (!this.#idleTimers.areIdle(conditions)) this.#nextTimeouts(sink, conditions);
+    if (!this.#idleTimers.areIdle(conditions) && !this.#isBusy()) this.#nextTimeouts(sink, conditions);
   }
 
   #nextTimeouts(sink: Sink, conditions: number): void {
-    if (this.#isBusy()) return;
     const { from, outcomes, writer, clocks } = this.#parts;
     // Timers have a length, so time passes in a run in which they fire again and again.
     this.#takesTime = true;

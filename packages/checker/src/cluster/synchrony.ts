@@ -25,6 +25,9 @@ interface TimerChange {
   readonly steps: readonly { readonly type: "setTimer" | "clearTimer"; readonly timer: string }[];
 }
 
+/** In place of the number of a change: the timers stay as they are. */
+const NO_CHANGE = 2 ** 30 - 2;
+
 export class Clocks {
   readonly #lengths: { readonly [timer: string]: number | undefined };
   /**
@@ -40,13 +43,14 @@ export class Clocks {
   readonly #conditions: ConditionsTable;
   readonly #outcomes: Outcomes;
   /** They are not part of states, so they have a hasher of their own. */
-  readonly #changes = new Table<TimerChange | null>("a change of timers", new Hasher(0, false));
+  readonly #changes = new Table<TimerChange>("a change of timers", new Hasher(0, false));
   readonly #changeByOutcome = new IdMap();
   /** (conditions, change) to the conditions after it. */
   readonly #after = new PairMap();
   /** By conditions, see `allMoments`. */
   readonly #moments: (readonly number[] | undefined)[] = [];
   /** By conditions. */
+  readonly #areRunning: (boolean | undefined)[] = [];
   readonly #hasTimers: (boolean | undefined)[] = [];
 
   /** @param isStrong whether timers are strongly fair */
@@ -67,7 +71,7 @@ export class Clocks {
 
   /** Whether the cluster is synchronous. */
   areRunning(conditions: number): boolean {
-    return this.#timeLeft(conditions) !== null;
+    return (this.#areRunning[conditions] ??= this.#timeLeft(conditions) !== null);
   }
 
   /** Whether any timer is running that will fire. */
@@ -102,10 +106,15 @@ export class Clocks {
 
   /** The same for an event that has no outcome yet. */
   afterEvent(conditions: number, event: NodeEvent<Signature>): number {
-    return this.#afterChange(conditions, this.#changes.intern(timerChangeOf(event)));
+    return this.#afterChange(conditions, this.#numberOf(timerChangeOf(event)));
+  }
+
+  #numberOf(change: TimerChange): number {
+    return change.clearsAll || change.steps.length > 0 ? this.#changes.intern(change) : NO_CHANGE;
   }
 
   #afterChange(conditions: number, change: number): number {
+    if (change === NO_CHANGE) return conditions;
     const known = this.#after.get(conditions, change);
     if (known !== ABSENT) return known;
     const next = this.#changed(conditions, this.#changes.value(change));
@@ -170,14 +179,14 @@ export class Clocks {
     const known = this.#changeByOutcome.get(outcome);
     if (known !== ABSENT) return known;
     const event = this.#outcomes.events[outcome] ?? null;
-    const change = this.#changes.intern(event === null ? null : timerChangeOf(event));
+    const change = event === null ? NO_CHANGE : this.#numberOf(timerChangeOf(event));
     this.#changeByOutcome.set(outcome, change);
     return change;
   }
 
-  #changed(conditions: number, change: TimerChange | null): number {
+  #changed(conditions: number, change: TimerChange): number {
     const timeLeft = this.#timeLeft(conditions);
-    if (change === null || timeLeft === null) return conditions;
+    if (timeLeft === null) return conditions;
     const { node, clearsAll, steps } = change;
     const before = timeLeft[node];
     const timers = steps.reduce<TimeLeft[string]>(

@@ -11,6 +11,7 @@ import { emptyCursor } from "../engine/system.ts";
 import { NO_NOTES, wake } from "../engine/notes.ts";
 import type { Cursor } from "../engine/frontier.ts";
 import { ABSENT } from "../engine/pair-map.ts";
+import { ALL_PARTS } from "../engine/reads.ts";
 import type { Part } from "../engine/parts.ts";
 import type {
   ActionDescription,
@@ -217,6 +218,7 @@ export class ClusterSystem implements System, ClusterLayout {
       clients: this.#clients,
       clocks,
       forgeries: this.#forgeries,
+      writesLater: (options.persistence ?? "synchronous") !== "synchronous",
     });
   }
 
@@ -248,6 +250,7 @@ export class ClusterSystem implements System, ClusterLayout {
       Object.assign(this.from.notes, NO_NOTES);
       // Nothing sleeps or is suspect at the start, whatever was expanded before.
       this.#writer.sleepers.begin(NO_NOTES);
+      this.#writer.wantedParts = ALL_PARTS;
       this.#writer.isSuspect = false;
       this.#writer.isNodeStepBroken = false;
       if (this.options.synchrony?.since === "start") this.#synchronise();
@@ -276,6 +279,7 @@ export class ClusterSystem implements System, ClusterLayout {
     const conditions = words[at + this.conditionsAt] as number;
     const cut = this.#cuts ? this.conditions.cut(conditions) : null;
     const sleeps = this.#sleeps && sink.passesOver;
+    this.#writer.wantedParts = sink.wantedParts ?? ALL_PARTS;
     if (this.#writer.refined?.look() === "grown") wake(this.from.notes);
     // Sleep sets don't carry over if a constraint may have excluded the other state.
     const goesOn = sleeps && this.constraint === null;
@@ -313,6 +317,7 @@ export class ClusterSystem implements System, ClusterLayout {
   }
 
   timeouts(sink: Sink): void {
+    this.#writer.wantedParts = ALL_PARTS;
     const conditions = this.from.words[this.from.at + this.conditionsAt] as number;
     if (this.#synchronous?.isOn(conditions) === true) return this.#synchronous.timeouts(sink, conditions);
     for (const [node, locals] of this.outcomes.locals.entries()) {

@@ -19,6 +19,7 @@ import type { BrokenStep, Judgement } from "./property-evaluator.ts";
 import type { Notes } from "./notes.ts";
 import { emptyCursor } from "./system.ts";
 import { Quiescence } from "./quiescence.ts";
+import { ALL_PARTS } from "./reads.ts";
 import { RecentStates } from "./recent-states.ts";
 import type { Sink, StateDescription, System } from "./system.ts";
 import { Stretch } from "./stretch.ts";
@@ -82,6 +83,8 @@ export class Explorer implements Sink {
   readonly #judgesSteps: boolean;
   readonly #judgesQuiescent: boolean;
   readonly #depthMax: number;
+  /** The depth at which successors are only judged, and need not all be found. */
+  readonly #depthOfJudging: number;
   #statesMax: number;
   #own = new VisitedSet();
   /** The states found so far: `#own`, until other searches add states too, or they are moved to the disk. */
@@ -148,6 +151,8 @@ export class Explorer implements Sink {
     this.#visited = this.#own;
     this.#statesExpected = limits.statesExpected ?? 0;
     this.#depthMax = limits.depthMax ?? Number.POSITIVE_INFINITY;
+    const skips = limits.countsBeyondDepth === false && !isOneOfSeveral && system.step.length === 0;
+    this.#depthOfJudging = skips ? this.#depthMax : Number.POSITIVE_INFINITY;
     this.#statesMax = limits.statesMax ?? Number.POSITIVE_INFINITY;
     this.#judge = new PropertyEvaluator(system);
     this.#judgesByFingerprint = system.step.length === 0;
@@ -183,6 +188,10 @@ export class Explorer implements Sink {
   /** The run of the state that was expanded last, see `DividedSet`; 0 until the search is divided. */
   get run(): number {
     return this.#visited instanceof DividedSet ? this.#visited.runOf(this.#parent) : 0;
+  }
+
+  get wantedParts(): number {
+    return this.depth === this.#depthOfJudging ? this.#judge.parts | (this.#constraint?.parts ?? 0) : ALL_PARTS;
   }
 
   get queued(): number {
@@ -632,10 +641,7 @@ export class Explorer implements Sink {
   }
 
   #expand(): void {
-    if (this.#frontier.size === 0) {
-      this.done = true;
-      return;
-    }
+    if (this.#frontier.size === 0) return this.#endWithoutStates();
     const index = this.#parent + 1;
     if (index === this.#levelEnd) {
       if (!this.#mayDescend) {
@@ -669,8 +675,14 @@ export class Explorer implements Sink {
       this.#end({ type: "violated", kind: "deadlock", name: "deadlock", path: this.#log.path(index) });
     }
     if (index + 1 === this.#levelEnd) this.#settle();
-    if (this.#frontier.size === 0) this.done = true;
+    if (this.#frontier.size === 0) this.#endWithoutStates();
     if (this.#visited.size + this.#candidates.size >= this.#room) this.isPaused = true;
+  }
+
+  /** No state waits. If successors were left out, that does not show that there are none. */
+  #endWithoutStates(): void {
+    if (this.depth === this.#depthOfJudging) this.stop("max-depth");
+    this.done = true;
   }
 
   /** Decides for the next level whether successors are looked up together, and whether by a flat loop. */

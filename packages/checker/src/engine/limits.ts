@@ -6,6 +6,11 @@ export interface Limits {
   readonly statesMax?: number;
   /** Depth, in states: deeper states are not expanded. */
   readonly depthMax?: number;
+  /**
+   * Not a limit: whether the states beyond `depthMax` have to be counted. By default true. If not, a cluster leaves out those that
+   * neither a property nor the constraint can tell from the state before them.
+   */
+  readonly countsBeyondDepth?: boolean;
   /** Not a limit: the approximate number of distinct states if known. Memory for them is reserved at the start. */
   readonly statesExpected?: number;
 }

@@ -84,6 +84,11 @@ export class PropertyEvaluator {
     return this.#testAndKeep(changedSlots(this.#from, this.#to, this.#slots) | remainder);
   }
 
+  /** The parts that the predicates have read so far. A successor that changes none of them is unremarkable. */
+  get parts(): number {
+    return this.#parts;
+  }
+
   /** Whether `judge` has to test each state, since predicates have read more than slots. */
   get testsAll(): boolean {
     return (this.#parts & REMAINDER) !== 0;

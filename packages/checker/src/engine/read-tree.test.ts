@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ABSENT } from "./pair-map.ts";
 import { OrderError, ReadTree } from "./read-tree.ts";
-import { ProjectionRead, SlotRead } from "./reads.ts";
+import { MembershipRead, ProjectionRead, SlotRead } from "./reads.ts";
 
 test("a tree finds its own reads, also if other trees ask for them too", () => {
   const state = { words: Int32Array.of(3, 5), at: 0, length: 2 };
@@ -64,4 +64,27 @@ test.for([
   tree.add(logOf(first), 0);
   expect(() => tree.add(logOf(second), 0)).toThrow(OrderError);
   expect(tree.find()).toBe(0);
+});
+
+test("a tree asks for the elements of both states of a step", () => {
+  const [before, after] = [new Int32Array(3), new Int32Array(3)];
+  const reads = [before, after].map((words) => new MembershipRead({ words, at: 0, length: 3 }, 1, 5));
+  const tree = new ReadTree();
+  // The slot has the same id as the element, and is not part of the bag.
+  const states = [
+    [5, 2, 5],
+    [5, 2, 6],
+  ];
+  const steps = states.flatMap((one) => states.map((other) => [one, other] as const));
+  for (const known of [false, true]) {
+    for (const [result, [one, other]] of steps.entries()) {
+      before.set(one);
+      after.set(other);
+      expect(tree.find()).toBe(known ? result : ABSENT);
+      tree.add(
+        reads.map((read) => ({ read, key: read.key() })),
+        result,
+      );
+    }
+  }
 });

@@ -38,7 +38,9 @@ export interface Sink {
   readonly keys?: { readonly lo: number; readonly hi: number; look(state: Cursor): void };
   /** Whether successors that are known to have been found before may be skipped, see `countSleeping`. */
   readonly passesOver: boolean;
-  /** Counts a successor that is known to have been found before, instead of computing it. */
+  /** A successor that changes none of these parts may be skipped too, see `partOf`. By default all. */
+  readonly wantedParts?: number;
+  /** Counts a successor that is skipped, instead of computing it. */
   countSleeping(action: number): void;
   /**
    * Adds the successor in `words`, from `at` on.

@@ -20,8 +20,8 @@ export async function searchUnedited(spec: Spec, limits: RunLimits, search: Sear
 }
 
 /**
- * Whether a quick search shows that nothing breaks up to a depth. It does not check purity, and the paused observers see no events.
- * False if it finds anything, or a paused history is read: only the usual search can tell what is so then.
+ * Whether a quick search shows that nothing breaks up to a depth. It does not check purity, leaves out the last states as far as the
+ * property allows, and the paused observers see no events. False if it finds anything, or a paused history is read: only the usual search can tell what is so then.
  *
  * @param paused observers that are probably not read, so that they would only multiply the states
  */
@@ -32,7 +32,7 @@ export async function isQuicklyCleared(
   search: Search,
 ): Promise<boolean> {
   try {
-    const result = await search(withPaused(spec, paused), { depthMax, checksPurity: false });
+    const result = await search(withPaused(spec, paused), { depthMax, countsBeyondDepth: false, checksPurity: false });
     const { verdict, limit, unreadHistories = [] } = result;
     return (verdict === "holds" || limit === "max-depth") && paused.every((name) => unreadHistories.includes(name));
   } catch (error) {
