@@ -6,6 +6,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Explorer } from "../engine/explorer.ts";
 import type { Limits } from "../engine/limits.ts";
+import { model, value } from "../model/model.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { claimByClaim } from "../testing/agreement.ts";
@@ -27,6 +28,14 @@ const protocol: Protocol<Counter> = {
     const told = { type: "send", to: nodeId("ada"), message: { type: "told" }, after: "now" } as const;
     return { state: { ...state, durable: state.durable + 1 }, effects: [told] };
   },
+};
+
+/** Turns a switch whenever its timer fires, for ever. */
+const ticking: Protocol<Counter> = {
+  ...protocol,
+  start: (_, durable) => ({ state: { durable, volatile: null }, effects: [{ type: "setTimer", timer: "tick" }] }),
+  step: (config, state, input) =>
+    input.type === "timeout" ? ticking.start(config, 1 - state.durable) : { state, effects: [] },
 };
 
 function counters(options: Options): Cluster {
@@ -84,6 +93,28 @@ test("a constraint that throws in the last level is noticed", async () => {
   expect((await run(subject, LIMITS)).verdict).toBe("failed");
 });
 
+test.each<[string, Options]>([
+  ["sometimes", { sometimes: { p: () => false } }],
+  ["quiescent", { quiescent: { p: () => true } }],
+  ["eventually", { eventually: { p: () => false } }],
+  ["deadlock", { deadlock: "forbidden" }],
+])("with %s, a search that ends at its last level is as complete as otherwise", async (_, options) => {
+  const subject = cluster<Counter, Record<never, never>>({
+    nodes: { ada: { protocol: ticking, config: null }, bob: { protocol: ticking, config: null } },
+    ...(options as object),
+  });
+  const { depth, verdict, properties } = await run(subject);
+  expect(await run(subject, { ...LIMITS, depthMax: depth })).toMatchObject({ limit: null, verdict, properties });
+});
+
+test("a model leaves nothing out, so it may be complete", async () => {
+  const flipping = model(
+    { x: value(0) },
+    { actions: (action) => ({ flip: action(({ x }) => ({ x: 1 - x })) }), deadlock: "allowed" },
+  );
+  expect(await run(flipping, LIMITS)).toMatchObject({ verdict: "holds", limit: null });
+});
+
 function searched(subject: Cluster, limits: Limits, isOneOfSeveral = false): Explorer {
   const explorer = new Explorer(systemOf(subject), limits, isOneOfSeveral);
   while (!explorer.done) {
@@ -100,17 +131,18 @@ test("a search that may be saved or divided leaves nothing out", () => {
 test.each(["none", "fifo"] as const)("random clusters break the same properties, order %s", async (order) => {
   const counts = { violations: 0, leftOut: 0 };
   const property = fc.property(randomCluster({ order, duplication: 0, loss: 1 }), ({ subject }) => {
-    for (const claim of claimByClaim(subject()).claims) {
+    const whole = subject();
+    for (const claim of claimByClaim({ ...whole, options: { ...whole.options, sometimes: {} } }).claims) {
       const first = searched(claim, { statesMax: 100 });
       const violated = first.ending?.type === "violated" ? first.ending : null;
       const depthMax = Math.max(1, violated === null ? first.depth - 1 : first.depth);
-      const [whole, quick] = [true, false].map((countsBeyondDepth) => {
+      const [usual, quick] = [true, false].map((countsBeyondDepth) => {
         const { ending, distinct } = searched(claim, { depthMax, countsBeyondDepth });
         return { broken: ending?.type === "violated" ? [ending.name, ending.path.length] : null, distinct };
       });
-      expect(quick?.broken).toEqual(whole?.broken);
+      expect(quick?.broken).toEqual(usual?.broken);
       if (violated !== null && depthMax > 1) counts.violations++;
-      if (quick?.distinct !== whole?.distinct) counts.leftOut++;
+      if (quick?.distinct !== usual?.distinct) counts.leftOut++;
     }
   });
   await assertUntilEnough(property, 30, (samples) => {

@@ -49,7 +49,7 @@ export class Links {
   /** Whether any of the queues that begin at `at` has a message. */
   hasMessages(words: Int32Array, at: number): boolean {
     let queues = EMPTY;
-    // A processor can't predict which one, so the loop has no branch for it.
+    // EMPTY has no bits. A processor can't predict which queues are empty, so the loop has no branch for that.
     for (let link = 0; link < this.#links.length; link++) queues |= words[at + link] as number;
     return queues !== EMPTY;
   }

@@ -14,6 +14,7 @@ const counted = { counted: () => true };
 test.each<[string, Scripts, ScriptedOptions]>([
   ["it begins with the timers that run at that moment", { bob: inTurns }, { synchrony: { timers: synchrony.timers } }],
   ["no timer fires before a write has reached the disk", { bob: inTurns }, { persistence: "asynchronous" }],
+  ["nor with group commit", { bob: inTurns }, { persistence: "group-commit" }],
   [
     "a client asks its second node while the first is down",
     { ada: {}, bob: inTurns },

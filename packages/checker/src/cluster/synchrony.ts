@@ -25,7 +25,7 @@ interface TimerChange {
   readonly steps: readonly { readonly type: "setTimer" | "clearTimer"; readonly timer: string }[];
 }
 
-/** In place of the number of a change: the timers stay as they are. */
+/** In place of the number of a change: the timers stay as they are. No table has so many changes. */
 const NO_CHANGE = 2 ** 30 - 2;
 
 export class Clocks {

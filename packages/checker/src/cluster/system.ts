@@ -317,7 +317,6 @@ export class ClusterSystem implements System, ClusterLayout {
   }
 
   timeouts(sink: Sink): void {
-    this.#writer.wantedParts = ALL_PARTS;
     const conditions = this.from.words[this.from.at + this.conditionsAt] as number;
     if (this.#synchronous?.isOn(conditions) === true) return this.#synchronous.timeouts(sink, conditions);
     for (const [node, locals] of this.outcomes.locals.entries()) {

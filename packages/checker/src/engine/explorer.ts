@@ -17,7 +17,7 @@ import type { Cursor } from "./frontier.ts";
 import { brokenBeginning, brokenStep, PropertyEvaluator, UNREMARKABLE } from "./property-evaluator.ts";
 import type { BrokenStep, Judgement } from "./property-evaluator.ts";
 import type { Notes } from "./notes.ts";
-import { emptyCursor } from "./system.ts";
+import { emptyCursor, needsAllSuccessors } from "./system.ts";
 import { Quiescence } from "./quiescence.ts";
 import { ALL_PARTS } from "./reads.ts";
 import { RecentStates } from "./recent-states.ts";
@@ -151,7 +151,7 @@ export class Explorer implements Sink {
     this.#visited = this.#own;
     this.#statesExpected = limits.statesExpected ?? 0;
     this.#depthMax = limits.depthMax ?? Number.POSITIVE_INFINITY;
-    const skips = limits.countsBeyondDepth === false && !isOneOfSeveral && system.step.length === 0;
+    const skips = limits.countsBeyondDepth === false && !isOneOfSeveral && !needsAllSuccessors(system);
     this.#depthOfJudging = skips ? this.#depthMax : Number.POSITIVE_INFINITY;
     this.#statesMax = limits.statesMax ?? Number.POSITIVE_INFINITY;
     this.#judge = new PropertyEvaluator(system);
@@ -641,7 +641,10 @@ export class Explorer implements Sink {
   }
 
   #expand(): void {
-    if (this.#frontier.size === 0) return this.#endWithoutStates();
+    if (this.#frontier.size === 0) {
+      this.done = true;
+      return;
+    }
     const index = this.#parent + 1;
     if (index === this.#levelEnd) {
       if (!this.#mayDescend) {
@@ -681,7 +684,7 @@ export class Explorer implements Sink {
 
   /** No state waits. If successors were left out, that does not show that there are none. */
   #endWithoutStates(): void {
-    if (this.depth === this.#depthOfJudging) this.stop("max-depth");
+    if (this.depth === this.#depthOfJudging && this.passedOver > 0) this.stop("max-depth");
     this.done = true;
   }
 

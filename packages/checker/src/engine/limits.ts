@@ -7,8 +7,9 @@ export interface Limits {
   /** Depth, in states: deeper states are not expanded. */
   readonly depthMax?: number;
   /**
-   * Not a limit: whether the states beyond `depthMax` have to be counted. By default true. If not, a cluster leaves out those that
-   * neither a property nor the constraint can tell from the state before them.
+   * Not a limit: whether the states beyond `depthMax` have to be counted. By default true. If not, a cluster may leave out those that
+   * neither a property nor the constraint can tell from the state before them. A search that ends at exactly that depth may then be
+   * incomplete, although it has found all states.
    */
   readonly countsBeyondDepth?: boolean;
   /** Not a limit: the approximate number of distinct states if known. Memory for them is reserved at the start. */

@@ -220,3 +220,8 @@ export function firstFalse(predicates: readonly Predicate[]): Predicate | null {
   for (const predicate of predicates) if (!predicate.test()) return predicate;
   return null;
 }
+
+/** Whether a property is about every transition, or has a verdict that depends on whether the search is complete. */
+export function needsAllSuccessors({ step, sometimes, quiescent, runs, deadlock }: System): boolean {
+  return step.length + sometimes.length + quiescent.length + runs.length > 0 || deadlock === "forbidden";
+}

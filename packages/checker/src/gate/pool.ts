@@ -62,7 +62,7 @@ export class Pool {
     this.ready = engineSource().then((source) => {
       for (const thread of this.#threads) thread.useEngine(source);
     });
-    // `doJobs` waits for it too, and reports the error.
+    // Those who wait for it get the error.
     this.ready.catch(() => {});
   }
 

@@ -4,6 +4,7 @@ import { expect, test, vi } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
 import type { ClusterOptions } from "../cluster/cluster.ts";
 import { EXIT, UserError } from "../exit.ts";
+import { model, value } from "../model/model.ts";
 import { runSpec } from "../run-spec.ts";
 import { spec } from "../spec.ts";
 import type { Spec } from "../spec.ts";
@@ -106,4 +107,23 @@ test("any other error of the search is passed on", async () => {
 test("an observer that is not paused still sees its events", async () => {
   const always: Options["always"] = { noCrash: ({ history }) => history.crashes === 0 };
   expect(await isCleared({ always, faults: { crashStop: 1 } })).toBe(false);
+});
+
+test("the last states are left out if the property can't tell them apart", async () => {
+  const subject = counters({ always: { noCrash: ({ history }) => history.crashes === 0 } });
+  const spy = vi.fn(search);
+  expect(await isQuicklyCleared(subject, 2, ["order"], spy)).toBe(true);
+  expect(await spy.mock.results[0]?.value).toMatchObject({ generated: 7, distinct: 3 });
+});
+
+test("nothing is cleared if a quiescent property is unreached in a search that ends at exactly that depth", async () => {
+  const flipping = spec({
+    about: "It never rests.",
+    build: () =>
+      model(
+        { x: value(0) },
+        { actions: (action) => ({ flip: action(({ x }) => ({ x: 1 - x })) }), quiescent: { p: () => true } },
+      ),
+  });
+  expect(await isQuicklyCleared(flipping, 2, [], search)).toBe(false);
 });

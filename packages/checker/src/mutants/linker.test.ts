@@ -1,6 +1,6 @@
-import { mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterAll, expect, test } from "vitest";
 import { isEqual } from "../index.ts";
@@ -20,7 +20,10 @@ class Sources {
 
   constructor(files: { readonly [name: string]: string }) {
     folders.push(this.folder);
-    for (const [name, source] of Object.entries(files)) writeFileSync(join(this.folder, name), source);
+    for (const [name, source] of Object.entries(files)) {
+      mkdirSync(dirname(join(this.folder, name)), { recursive: true });
+      writeFileSync(join(this.folder, name), source);
+    }
     this.#entry = join(this.folder, Object.keys(files)[0] ?? "");
   }
 
@@ -97,6 +100,20 @@ test("specs get the running checker, and no copy of it", async () => {
   });
   const loaded = await sources.load(await sources.linker(), "b.ts", "export const b = 2;");
   expect(loaded).toEqual({ isEqual, b: 2 });
+});
+
+test("a folder with another version of the checker gets that one", async () => {
+  const sources = new Sources({
+    "a.ts": `import { isEqual } from "@quorate/checker"; import { b } from "./other/b.ts"; export default { isEqual, b };`,
+    "other/b.ts": `export { isEqual as b } from "@quorate/checker";`,
+    "other/node_modules/@quorate/checker/index.js": `export const isEqual = "another";`,
+  });
+  const loaded = await sources.load(
+    await sources.linker(),
+    "other/b.ts",
+    `export { isEqual as b } from "@quorate/checker";`,
+  );
+  expect(loaded).toEqual({ isEqual, b: "another" });
 });
 
 test("a module that awaits can't be compiled by itself", async () => {
