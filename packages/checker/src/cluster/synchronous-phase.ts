@@ -210,6 +210,7 @@ export class SynchronousPhase {
     if (!this.#idleTimers.areIdle(conditions) && !this.#isBusy()) this.#nextTimeouts(sink, conditions);
   }
 
+  /** Call it only if the cluster is not busy. */
   #nextTimeouts(sink: Sink, conditions: number): void {
     const { from, outcomes, writer, clocks } = this.#parts;
     // Timers have a length, so time passes in a run in which they fire again and again.

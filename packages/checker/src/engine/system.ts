@@ -38,7 +38,7 @@ export interface Sink {
   readonly keys?: { readonly lo: number; readonly hi: number; look(state: Cursor): void };
   /** Whether successors that are known to have been found before may be skipped, see `countSleeping`. */
   readonly passesOver: boolean;
-  /** A successor that changes none of these parts may be skipped too, see `partOf`. By default all. */
+  /** A successor that changes none of these parts may be skipped too, see `partOf`. If absent, all parts are wanted. */
   readonly wantedParts?: number;
   /** Counts a successor that is skipped, instead of computing it. */
   countSleeping(action: number): void;

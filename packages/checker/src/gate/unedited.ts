@@ -21,7 +21,8 @@ export async function searchUnedited(spec: Spec, limits: RunLimits, search: Sear
 
 /**
  * Whether a quick search shows that nothing breaks up to a depth. It does not check purity, leaves out the last states as far as the
- * property allows, and the paused observers see no events. False if it finds anything, or a paused history is read: only the usual search can tell what is so then.
+ * property allows, and the paused observers see no events.
+ * False if it finds anything, or a paused history is read: only the usual search can tell what is so then.
  *
  * @param paused observers that are probably not read, so that they would only multiply the states
  */

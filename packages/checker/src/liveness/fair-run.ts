@@ -20,7 +20,7 @@ export interface Run {
 /**
  * A run through waiting states in which every task is treated fairly, or null.
  *
- * @param afterLoops those of them that may be on a loop, see `statesAfterLoops`
+ * @param afterLoops the waiting states that may be on a loop, see `statesAfterLoops`
  * @param heedsBounds whether a transition that leads out of the model counts as possible. It does in the system. Without it, the
  *   result shows whether the model's bounds are the only reason why there is no such run
  */

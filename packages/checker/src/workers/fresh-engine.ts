@@ -4,7 +4,7 @@
  * of a second to load everything; a new copy needs a millisecond once the source is bundled. See docs/decisions/0024.
  */
 
-import { readFileSync } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
 import { Script } from "node:vm";
@@ -56,7 +56,7 @@ export function engineSupply(make: () => Engine): (expect: Pick<Expectation, "ge
 /** The engine in one piece. Other threads can make engines of it too. */
 export async function engineSource(): Promise<string> {
   const file = await importing.engine();
-  return file === null ? await bundledEngine() : readFileSync(file, "latin1");
+  return file === null ? await bundledEngine() : await readFile(file, "latin1");
 }
 
 /** Without the command's start files, as in tests, no compiled engine is known. */
