@@ -50,7 +50,7 @@ export default mutants([
         durable.votedFor === config.self && lastIndex(log) >= firstIndex(log) && slice(log, lastIndex(log), lastIndex(log))[0].term === durable.term
           ? {
               type: "leader", persisted: lastIndex(log), round: 0, reads: { waiting: [], confirming: null }, lease: null, ticks: 0, transfer: null,
-              progress: membersOf(config.bootstrap).filter((node) => node !== config.self).map((node) => ({
+              progress: config.bootstrap.voters.filter((node) => node !== config.self).map((node) => ({
                 node, match: 0, round: 0, isActive: true, type: "probe", next: lastIndex(log) + 1, sent: null, unansweredHeartbeats: 0,
               })),
             }

@@ -26,7 +26,8 @@ function isSameRecord(a: Fields, b: Fields): boolean {
   for (const field of fields) {
     // A field may have the name of an inherited one.
     if (!Object.hasOwn(b, field)) return false;
-    const [part, other] = [a[field], b[field]];
+    const part = a[field];
+    const other = b[field];
     if (part === other) continue;
     if (part === undefined || other === undefined || !isSame(part, other)) return false;
   }

@@ -57,6 +57,10 @@ export function isVoter({ voters, outgoing }: RaftConfiguration, node: NodeId): 
   return voters.includes(node) || outgoing.includes(node);
 }
 
+export function isMember(configuration: RaftConfiguration, node: NodeId): boolean {
+  return isVoter(configuration, node) || configuration.learners.includes(node);
+}
+
 /** All nodes with a vote, including outgoing voters. */
 export function votersOf({ voters, outgoing }: RaftConfiguration): readonly NodeId[] {
   return outgoing.length === 0 ? voters : sortedNodes([...voters, ...outgoing]);

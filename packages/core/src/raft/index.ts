@@ -13,7 +13,7 @@ import { contradictsCommitted, onAppendEntries } from "./append-entries.ts";
 import { onTick } from "./check-quorum.ts";
 import { hasRecentLeader, initialQuietTicks } from "./clock.ts";
 import { onCompact } from "./compaction.ts";
-import { configurationsIn, currentConfiguration, membersOf } from "./configuration.ts";
+import { configurationsIn, currentConfiguration, isMember } from "./configuration.ts";
 import { andThen, knownLeader, SET_ELECTION, SET_TICK, unchanged } from "./effects.ts";
 import { onRequestVote, onRequestVoteReply } from "./election.ts";
 import { onElectionTimeout } from "./election-timer.ts";
@@ -116,7 +116,7 @@ function isAnswer({ type }: RaftMessage): boolean {
 
 /** Answers are only accepted from nodes that were asked. Requests may come from members that this node does not know yet. */
 function couldAnswer(config: RaftConfig, state: RaftState, from: NodeId): boolean {
-  return membersOf(currentConfiguration(config, state)).includes(from) || knownLeader(config, state) === from;
+  return isMember(currentConfiguration(config, state), from) || knownLeader(config, state) === from;
 }
 
 /**
