@@ -2,6 +2,7 @@ export { cluster } from "./cluster/cluster.ts";
 export type * from "./cluster/cluster.ts";
 export type { MessageFilter, PrefixStep } from "./cluster/prefix.ts";
 export type { Collection } from "./collection.ts";
+export { forAll } from "./for-all.ts";
 export { functionOf, model, setOf, value } from "./model/model.ts";
 export type * from "./model/model.ts";
 export type { RunEnding } from "./liveness/run-trace.ts";

@@ -1,4 +1,4 @@
-import { functionOf, integer, model, setOf, spec } from "@quorate/checker";
+import { forAll, functionOf, integer, model, setOf, spec } from "@quorate/checker";
 import type { ModelState } from "@quorate/checker";
 
 type Process = `p${number}`;
@@ -102,7 +102,7 @@ export default spec({
       always: {
         mutex: (s) => s.crit.size <= 1,
         /** A channel never contains two messages of one type, so it has at most three. */
-        boundedNetwork: ({ network }) => pairs.every((pair) => (network[pair]?.length ?? 0) <= 3),
+        boundedNetwork: forAll(pairs, ({ network }, pair) => (network[pair]?.length ?? 0) <= 3),
       },
       sometimes: {
         inCriticalSection: (s) => s.crit.size === 1,

@@ -1,4 +1,5 @@
 import type { Plain } from "@quorate/core";
+import { claimsOf } from "../for-all.ts";
 import type { Properties } from "../properties.ts";
 import type { Valency } from "../valency/claim.ts";
 import { DecisionTable } from "../valency/decision-table.ts";
@@ -7,6 +8,7 @@ import { givenAtOnce, givenBoolean, show } from "../values/purity.ts";
 import type { Cursor } from "./frontier.ts";
 import { withoutViews } from "./named.ts";
 import type { Recorder } from "./recorder.ts";
+import { firstFalse } from "./system.ts";
 import type { Decisions, RunProperty, StatePredicate, System } from "./system.ts";
 import { Tracked } from "./tracked.ts";
 import type { TrackedOptions } from "./tracked.ts";
@@ -37,6 +39,10 @@ export function predicatesOf<View>(
   afterStep: (before: View, after: View) => View = (_, after) => after,
 ): Predicates {
   const overState = (kind: string, name: string, holds: (state: View) => boolean): StatePredicate => {
+    const claims = claimsOf(holds)?.map((claim) => inOnePiece(kind, name, claim));
+    return claims === undefined ? inOnePiece(kind, name, holds) : new AllClaims(name, claims);
+  };
+  const inOnePiece = (kind: string, name: string, holds: (state: View) => boolean): StatePredicate => {
     const reader = `${kind} ${name}`.trim();
     const given = (): string => `the state ${show([system.describeState(system.to)])}`;
     const state = view(system.to, () => tracked.readsWhole);
@@ -116,6 +122,27 @@ class TrackedPredicate implements StatePredicate {
 
   get parts(): number {
     return this.#tracked.parts;
+  }
+}
+
+/** A predicate that `forAll` has made. */
+class AllClaims implements StatePredicate {
+  readonly name: string;
+  readonly #claims: readonly StatePredicate[];
+
+  constructor(name: string, claims: readonly StatePredicate[]) {
+    this.name = name;
+    this.#claims = claims;
+  }
+
+  test(): boolean {
+    return firstFalse(this.#claims) === null;
+  }
+
+  get parts(): number {
+    let parts = 0;
+    for (let index = 0; index < this.#claims.length; index++) parts |= (this.#claims[index] as StatePredicate).parts;
+    return parts;
   }
 }
 
