@@ -12,9 +12,10 @@ import { insist } from "../values/purity.ts";
 
 /**
  * Only the records and lists created here have this field. They read the state on access, so a state must not contain one.
- * A set of them would be slower: properties get millions.
+ * A set of them would be slower: properties get millions. Its value has the same content: for a record, the one behind the proxy,
+ * whose fields V8 lists many times faster.
  */
-const IS_VIEW = Symbol("reads a state");
+const CONTENT = Symbol("reads a state");
 
 /**
  * A record that throws for each unknown name. A misspelt one would be `undefined`, and most properties hold for that.
@@ -33,7 +34,7 @@ function rejectingUnknown(what: string): ProxyHandler<object> {
     get: (target, field) => {
       const value: unknown = (target as { readonly [field: string | symbol]: unknown })[field];
       if (value !== undefined || field in target) return value;
-      if (field === IS_VIEW) return true;
+      if (field === CONTENT) return target;
       if (typeof field === "string" && !PROBES.has(field)) reject(what, field, Object.keys(target));
       return undefined;
     },
@@ -119,7 +120,7 @@ class LateList<T> implements ProxyHandler<T[]> {
   }
 
   get(items: T[], field: string | symbol): unknown {
-    if (field === IS_VIEW) return true;
+    if (field === CONTENT) return this.#all(items);
     const { own } = this.#source;
     const quick = own?.get(field) ?? (this.#isRead ? undefined : this.#quick(items, field));
     if (quick !== undefined) return quick;
@@ -217,12 +218,13 @@ class LateList<T> implements ProxyHandler<T[]> {
 export function withoutViews(value: unknown, known: KnownParts | null = null, depth = 0): unknown {
   // The encoding rejects cycles later.
   if (typeof value !== "object" || value === null || depth > DEPTH_MAX || known?.isGiven(value) === true) return value;
-  const isView = (value as { readonly [IS_VIEW]?: true })[IS_VIEW] === true;
-  if (Array.isArray(value)) return plainParts(value, isView, known, depth) ?? value;
+  const content = (value as { readonly [CONTENT]?: object })[CONTENT] ?? value;
+  const isView = content !== value;
+  if (Array.isArray(value)) return plainParts(content as readonly unknown[], isView, known, depth) ?? value;
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) return value;
-  const fields = Object.keys(value);
-  const given = fields.map((field) => (value as { readonly [field: string]: unknown })[field]);
+  const fields = Object.keys(content);
+  const given = fields.map((field) => (content as { readonly [field: string]: unknown })[field]);
   const parts = plainParts(given, isView, known, depth);
   return parts === null ? value : Object.fromEntries(fields.map((field, index) => [field, parts[index]]));
 }

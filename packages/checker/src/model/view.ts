@@ -51,28 +51,46 @@ export function modelView(
         define(state, name, () => guarded);
         break;
       }
-      case "set":
+      case "set": {
+        const contains = membershipIn(name, layout, context);
         define(
           state,
           name,
-          perEvaluation(recorder, () => setOf(name, layout, tuples, context)),
+          perEvaluation(recorder, () => setOf(name, layout, tuples, context, contains)),
         );
         break;
+      }
     }
   }
   return namedGetters("the state", state);
 }
 
-/** A set variable: the elements of the bag with its name. */
-function setOf(name: string, layout: Layout, tuples: Tuples, context: ViewContext): readonly Plain[] {
-  const { elements } = layout;
-  const { cursor, recorder } = context;
-  const has = (item: Plain): boolean => {
-    const known = elements.find({ variable: name, item });
+type Contains = (item: Plain) => boolean;
+
+/** A set variable's `has`. */
+function membershipIn(variable: string, { elements, slots }: Layout, { cursor, recorder }: ViewContext): Contains {
+  const readOf = (item: Plain): MembershipRead => {
+    const known = elements.find({ variable, item });
     // A new item is stored, so it is copied: its creator must not change it later, and must not find it frozen.
-    const element = known === ABSENT ? elements.intern({ variable: name, item: copyOf(item, "same") }) : known;
-    return recorder.take(new MembershipRead(cursor, layout.slots, element)) === 1;
+    const element = known === ABSENT ? elements.intern({ variable, item: copyOf(item, "same") }) : known;
+    return new MembershipRead(cursor, slots, element);
   };
+  // Many sets contain names, and a map finds them faster than the table does.
+  const byName = new Map<string, MembershipRead>();
+  return (item) =>
+    recorder.take(typeof item === "string" ? byName.getOrInsertComputed(item, readOf) : readOf(item)) === 1;
+}
+
+/** A set variable: the elements of the bag with its name. */
+function setOf(
+  name: string,
+  layout: Layout,
+  tuples: Tuples,
+  context: ViewContext,
+  contains: Contains,
+): readonly Plain[] {
+  const { elements } = layout;
+  const { recorder } = context;
   const set: readonly Plain[] = bagList(
     context,
     {
@@ -83,7 +101,7 @@ function setOf(name: string, layout: Layout, tuples: Tuples, context: ViewContex
       value: (element) => recorder.give(elements.value(element).item),
       encoding: (element) => elements.encoding(element),
     },
-    new SetFields(() => set, has),
+    new SetFields(() => set, contains),
   );
   return set;
 }
