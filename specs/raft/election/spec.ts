@@ -1,4 +1,4 @@
-import { choice, cluster, integer, spec } from "@quorate/checker";
+import { choice, cluster, integer, projection, spec } from "@quorate/checker";
 import type { ClusterState, NodeView } from "@quorate/checker";
 import type { Plain, Raft } from "@quorate/core";
 import { leaderObserver } from "../shared/leaders.ts";
@@ -45,7 +45,7 @@ export default spec({
       always: {
         ...electionAlways,
         /** A leader's term is on its disk. Otherwise it could lead the same term again after a crash. */
-        ledTermsDurable: (s) => s.nodes.every(leadsDurably),
+        ledTermsDurable: (s) => s.nodes.map(leadsDurably).every((holds) => holds),
       },
       nodeSteps: { ...electionNodeSteps, timersRun: timersRun({ candidates, ...features }) },
       sometimes: {
@@ -88,6 +88,6 @@ function votedForItselfAndFollows({ id, state }: NodeView<Raft>): boolean {
   return role?.type === "follower" && role.leader !== null && state?.durable.votedFor === id;
 }
 
-function leadsDurably({ state, disk }: NodeView<Raft>): boolean {
-  return state?.volatile.role.type !== "leader" || disk.term >= state.durable.term;
-}
+const leadsDurably = projection(
+  ({ state, disk }: NodeView<Raft>) => state?.volatile.role.type !== "leader" || disk.term >= state.durable.term,
+);

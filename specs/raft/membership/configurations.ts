@@ -97,7 +97,10 @@ export function committedIsDurable(first: RaftConfiguration): (s: WithCommitment
     const holders = holdersOfCommitted(s);
     if (holders.length === 0) return true;
     const last = committedConfigurations(s.history.committed).at(-1) ?? { index: 0, configuration: first };
-    const later = s.nodes.map((node) => configurationsOf(node).filter(({ index }) => index > last.index)).flat();
+    const later = s.nodes
+      .map(logged)
+      .flat()
+      .filter(({ index }) => index > last.index);
     return holders.every((nodes) => [last, ...later].some(({ configuration }) => isHeldByQuorum(configuration, nodes)));
   };
 }

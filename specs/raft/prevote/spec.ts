@@ -154,7 +154,7 @@ function asksInVain<T extends "preVote" | "requestVote">(
   type: T,
   is: (question: Envelope<Raft>) => boolean,
 ): boolean {
-  return [...messages].some((envelope) => envelope.message.type === type && is(envelope));
+  return messages.filter(({ message }) => message.type === type).some(is);
 }
 
 function isFollowing({ settled }: Histories, node: NodeId): boolean {

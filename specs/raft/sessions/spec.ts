@@ -1,4 +1,4 @@
-import { choice, cluster, integer, isEqual, isLinearizable, spec } from "@quorate/checker";
+import { choice, cluster, integer, isEqual, isLinearizable, projection, spec } from "@quorate/checker";
 import type { NodeView } from "@quorate/checker";
 import { isRecord, log, sessions } from "@quorate/core";
 import type { NodeId, Plain, Replica, WithSessions } from "@quorate/core";
@@ -116,13 +116,13 @@ function isCommandOf(command: Plain, session: number): boolean {
   return isRecord(command) && command["session"] === session;
 }
 
-function wordsOf({ state }: NodeView<SessionService>): readonly string[] {
-  return state?.volatile.state.machine ?? [];
-}
+const wordsOf = projection(
+  ({ state }: NodeView<SessionService>): readonly string[] => state?.volatile.state.machine ?? [],
+);
 
 /** The state of a node's machine, and the index up to which it has applied entries. */
-function replicaOf({ state }: NodeView<SessionService>): Replica<WithSessions<Journal>> {
-  return state === null
+const replicaOf = projection(({ state }: NodeView<SessionService>): Replica<WithSessions<Journal>> =>
+  state === null
     ? { applied: 0, state: { sessions: [], machine: [] } }
-    : { applied: state.volatile.applied, state: state.volatile.state };
-}
+    : { applied: state.volatile.applied, state: state.volatile.state },
+);

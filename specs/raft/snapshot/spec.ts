@@ -169,10 +169,10 @@ function isArriving(
   to: NodeId,
   is: (message: InstallSnapshot, receiver: NodeView<Raft>) => boolean,
 ): boolean {
-  const receiver = s.node(to);
-  return [...s.messages].some(({ to: addressee, message }) => {
-    if (addressee !== to || message.type !== "installSnapshot") return false;
-    return receiver.state?.durable.term === message.term && is(message, receiver);
+  const chunks = s.messages.filter((envelope) => envelope.to === to && envelope.message.type === "installSnapshot");
+  return chunks.some(({ message }) => {
+    const receiver = s.node(to);
+    return message.type === "installSnapshot" && receiver.state?.durable.term === message.term && is(message, receiver);
   });
 }
 

@@ -75,8 +75,8 @@ export default spec({
         ? {
             leadsTo: {
               delivers: [
-                (s: View) => s.history.reign.heartbeats === LASTING && s.nodes.some(leadsWithCommand),
-                (s: View) => s.nodes.every(hasDelivered),
+                (s: View) => s.history.reign.heartbeats === LASTING && s.nodes.map(leadsWithCommand).includes(true),
+                (s: View) => s.nodes.map(hasDelivered).every((has) => has),
               ],
             },
           }
@@ -108,11 +108,11 @@ function commandsOf({ disk }: NodeView<Raft>): readonly number[] {
   return entries.flatMap((entry, at) => (entry.type === "command" ? [first + at] : []));
 }
 
-function leadsWithCommand(node: NodeView<Raft>): boolean {
-  return node.state !== null && leaderOf(node.state) !== null && commandsOf(node).length > 0;
-}
+const leadsWithCommand = projection(
+  (node: NodeView<Raft>) => node.state !== null && leaderOf(node.state) !== null && commandsOf(node).length > 0,
+);
 
 /** Whether a node has delivered a command. */
-function hasDelivered(node: NodeView<Raft>): boolean {
-  return commandsOf(node).some((index) => node.state !== null && node.state.volatile.commitIndex >= index);
-}
+const hasDelivered = projection((node: NodeView<Raft>) =>
+  commandsOf(node).some((index) => node.state !== null && node.state.volatile.commitIndex >= index),
+);

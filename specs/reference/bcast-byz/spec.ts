@@ -38,6 +38,10 @@ export default spec({
       uponAcceptSentBefore: (pc, echoes) => (pc === "SE" && echoes >= n - t ? "AC" : undefined),
     } satisfies { readonly [name: string]: Rule };
 
+    /** Whether a rule applies in a control state for any number of echoes. If not, no messages have to be read. */
+    const mayApply = (rule: Rule, pc: ControlState): boolean =>
+      Array.from({ length: n + 1 }, (_, echoes) => rule(pc, echoes)).some((next) => next !== undefined);
+
     /**
      * The possible sets of received echoes after a step: the previous ones, and any of the offered ones. There is one for each
      * choice of new echoes, so they can repeat.
@@ -57,7 +61,7 @@ export default spec({
       (rule: Rule) =>
       (s: State, { self }: { readonly self: Process }) => {
         const pc = s.pc[self];
-        if (pc === undefined || pc === "AC" || !s.corr.has(self)) return undefined;
+        if (pc === undefined || !mayApply(rule, pc) || !s.corr.has(self)) return undefined;
         return receive(s, self, (sender) => s.sent.has(sender) || s.faulty.has(sender)).flatMap((rcvd) => {
           const next = rule(pc, rcvd.length);
           if (next === undefined) return [];

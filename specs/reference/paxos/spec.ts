@@ -5,6 +5,7 @@ import {
   ballotsUpTo,
   chosen,
   decidedBallots,
+  inWays,
   majoritiesOf,
   showsSafeAt,
   valuesOf,
@@ -53,7 +54,7 @@ export default spec({
             if (values.some((val) => s.msgs.has({ type: "2a", bal: b, val }))) return undefined;
             const promises = promisesAmong(s.msgs.filter((m) => m.type === "1b" && m.bal === b));
             const ways = waysToPropose(quorums, promises, v);
-            return Array.from({ length: ways }, () => ({ msgs: { add: [{ type: "2a", bal: b, val: v }] } }));
+            return inWays(ways, { msgs: { add: [{ type: "2a", bal: b, val: v }] } });
           }),
           // For each 2a message with a ballot that the acceptor's promise does not exclude.
           phase2b: action({ a: acceptors }, (s, { a }) =>

@@ -12,7 +12,6 @@ import { registerClient } from "./client.ts";
 import type { ClientConfig, ClientState } from "./client.ts";
 import { registerObserver } from "./history.ts";
 import type { RegisterHistory } from "./history.ts";
-import { isRegisterMessage } from "./messages.ts";
 import type { RegisterMessage, Value } from "./messages.ts";
 import type { ServerConfig, ServerSignature } from "./server.ts";
 
@@ -51,11 +50,10 @@ export function registerCluster<Server extends ServerSignature>(options: {
     nodes: Object.fromEntries([...servers, ...clients]),
     observers: { register: registerObserver },
     always: { linearizable: (s) => isLinearizable(initially, s.history.register) },
-    sometimes: { valueChosen: (s) => s.messages.some(({ message }) => saysValue(message)) },
+    sometimes: {
+      /** An answer has a value that a client has written. */
+      valueChosen: (s) =>
+        s.messages.some(({ message }) => message.type === "getOk" && "value" in message && message.value !== null),
+    },
   });
-}
-
-/** Whether this is an answer with a value that a client has written. */
-function saysValue(message: { readonly type: string }): boolean {
-  return isRegisterMessage(message) && message.type === "getOk" && message.value !== null;
 }

@@ -1,7 +1,16 @@
 import { functionOf, model, setOf } from "@quorate/checker";
 import type { Model } from "@quorate/checker";
 import { consensus } from "../consensus/consensus.ts";
-import { chosen, conflictsWith, decidedBallots, hasReached, lowestOf, safeAt, waysToShowSafeAt } from "./voting.ts";
+import {
+  chosen,
+  conflictsWith,
+  decidedBallots,
+  hasReached,
+  inWays,
+  lowestOf,
+  safeAt,
+  waysToShowSafeAt,
+} from "./voting.ts";
 import type { Quorum, Vote } from "./voting.ts";
 
 /** Voting among `acceptors`, by the numbered `ballots`. */
@@ -43,7 +52,7 @@ export function voting({
           if (conflictsWith(s.votes, vote)) return undefined;
           const earlier = s.votes.filter(({ bal }) => bal < b);
           const ways = ready.reduce((sum, quorum) => sum + waysToShowSafeAt(quorum, earlier, s.maxBal, b, v), 0);
-          return Array.from({ length: ways }, () => ({ votes: { add: [vote] }, maxBal: { [a]: b } }));
+          return inWays(ways, { votes: { add: [vote] }, maxBal: { [a]: b } });
         }),
       }),
       always: {
