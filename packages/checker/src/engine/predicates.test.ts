@@ -1,6 +1,7 @@
 import type { Plain } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import type { ClusterState } from "../cluster/cluster.ts";
+import { model, value } from "../model/model.ts";
 import { run } from "../run.ts";
 import { countingCluster } from "../testing/counting.ts";
 import type { CountSignature } from "../testing/counting.ts";
@@ -86,4 +87,16 @@ describe("an impure property ends the run at the state that it was evaluated on"
     expect(step.message).toContain("step property broken is not pure");
     expect(step.actions).toEqual(["initial", "request begin"]);
   });
+});
+
+test("a property that caches its result by one of the objects that it reads is not pure", async () => {
+  const cache = new WeakMap<object, boolean>();
+  const subject = model(
+    { log: value([1, 2]), limit: value<number>(3) },
+    {
+      actions: (action) => ({ lower: action(({ limit }) => ({ limit: Math.max(0, limit - 1) })) }),
+      always: { fits: ({ log, limit }) => cache.getOrInsertComputed(log, () => log.length <= limit) },
+    },
+  );
+  expect(failureOf(await run(subject)).message).toContain("always property fits is not pure");
 });

@@ -1,6 +1,6 @@
 /** Records what an evaluation reads from a state, and returns the values. */
 
-import { copyOf, forgetCopyOf, holdsBytes, keptCopyOf } from "../values/copy.ts";
+import { copyOf, holdsBytes } from "../values/copy.ts";
 import { isEqual } from "../values/equal.ts";
 import { hasMetBytes } from "../values/hash.ts";
 import type { Hasher } from "../values/hash.ts";
@@ -115,16 +115,13 @@ export class Recorder {
     }
     const lent = this.#lent.get(kept);
     if (lent !== undefined) return lent as T;
-    const copy = this.#copyOf(kept);
+    // A new copy for each call: a function that caches its results by object would answer the same for a kept one.
+    const copy =
+      this.#given === "watched"
+        ? (this.missingFields?.watched(copyOf(kept, "same"), this.#reader) ?? kept)
+        : copyOf(kept, this.#given);
     this.#lent.set(kept, copy);
-    return copy as T;
-  }
-
-  #copyOf(kept: object): object {
-    // Many functions get the same values in their first calls, and `record` checks that the copy stays as it is.
-    if (this.#given === "reverse") return keptCopyOf(kept) as object;
-    const copy = copyOf(kept, "same");
-    return this.#given === "watched" ? (this.missingFields?.watched(copy, this.#reader) ?? kept) : copy;
+    return copy;
   }
 
   /** Byte strings can't be frozen. */
@@ -166,8 +163,6 @@ export class Recorder {
       this.#rejectRefused();
       return { result, log };
     } catch (error) {
-      // The call may have changed a copy, and some errors don't end the search.
-      if (given === "reverse") for (const kept of this.#lent.keys()) forgetCopyOf(kept);
       this.#rejectRefused();
       throw error;
     } finally {

@@ -32,13 +32,8 @@ export function forgetCopies(): void {
   copies = new WeakMap();
 }
 
-/** Call it if a function may have changed a value's kept copy, and the search goes on. */
-export function forgetCopyOf(value: object): void {
-  copies.delete(value);
-}
-
 /**
- * As `copyOf`, but made once for each frozen value, since one state is the input of many calls. If a function changes the copy,
+ * The same, but made once for each frozen value, since one state is the input of many calls. If a function changes the copy,
  * later calls differ and show it.
  */
 export function keptCopyOf(value: unknown): unknown {
