@@ -78,3 +78,26 @@ test.each(Object.entries(USES))("a list is like a frozen array for %s, whatever 
     expect(outcomeOf(use, list)).toEqual(outcomeOf(use, Object.freeze(["c", "b"])));
   }
 });
+
+type Counts = Record<string, number>;
+
+test.each<[string, (counts: Counts, next: number) => Counts]>([
+  [
+    "around a part of the state",
+    (counts, next) => new Proxy(counts, { get: (all, key) => (key === "ada" ? next : Reflect.get(all, key)) }),
+  ],
+  [
+    "with a default for each field",
+    (counts, next) => new Proxy({ ...counts, ada: next }, { get: (all, key) => Reflect.get(all, key) ?? 0 }),
+  ],
+])("an action may return a proxy of its own %s", async (_, withAda) => {
+  const subject = model(
+    { counts: functionOf<string, number>(["ada", "bob"], 0) },
+    {
+      actions: (action) => ({
+        up: action(({ counts }) => ({ counts: withAda(counts, Math.min(3, (counts["ada"] ?? 0) + 1)) })),
+      }),
+    },
+  );
+  expect((await run(subject)).distinct).toBe(4);
+});

@@ -12,10 +12,9 @@ import { insist } from "../values/purity.ts";
 
 /**
  * Only the records and lists created here have this field. They read the state on access, so a state must not contain one.
- * A set of them would be slower: properties get millions. Its value has the same content: for a record, the one behind the proxy,
- * whose fields V8 lists many times faster.
+ * A set of them would be slower: properties get millions.
  */
-const CONTENT = Symbol("reads a state");
+const IS_VIEW = Symbol("reads a state");
 
 /**
  * A record that throws for each unknown name. A misspelt one would be `undefined`, and most properties hold for that.
@@ -34,7 +33,7 @@ function rejectingUnknown(what: string): ProxyHandler<object> {
     get: (target, field) => {
       const value: unknown = (target as { readonly [field: string | symbol]: unknown })[field];
       if (value !== undefined || field in target) return value;
-      if (field === CONTENT) return target;
+      if (field === IS_VIEW) return true;
       if (typeof field === "string" && !PROBES.has(field)) reject(what, field, Object.keys(target));
       return undefined;
     },
@@ -44,15 +43,20 @@ function rejectingUnknown(what: string): ProxyHandler<object> {
 /** Node's `util.inspect` calls this field of a proxy's target, with the proxy as `this`. */
 const INSPECT = Symbol.for("nodejs.util.inspect.custom");
 
+/** The records of getters, by their proxies. V8 lists a record's fields many times faster without a proxy. */
+const behind = new WeakMap<object, object>();
+
 /** As `named`, for a record of getters. `console.log` shows their values. */
 export function namedGetters<T extends object>(what: string, record: T): T {
   Object.defineProperty(record, INSPECT, { value: fieldsOfThis, configurable: true });
-  return new Proxy<T>(record, {
+  const proxy = new Proxy<T>(record, {
     ...rejectingUnknown(what),
     // The symbol is hidden, since a record that has one is not plain. A frozen proxy can't hide anything.
     ownKeys: Object.getOwnPropertyNames,
     preventExtensions: (target) => Reflect.deleteProperty(target, INSPECT) && Reflect.preventExtensions(target),
   });
+  behind.set(proxy, record);
+  return proxy;
 }
 
 function fieldsOfThis(this: object): object {
@@ -120,7 +124,7 @@ class LateList<T> implements ProxyHandler<T[]> {
   }
 
   get(items: T[], field: string | symbol): unknown {
-    if (field === CONTENT) return this.#all(items);
+    if (field === IS_VIEW) return true;
     const { own } = this.#source;
     const quick = own?.get(field) ?? (this.#isRead ? undefined : this.#quick(items, field));
     if (quick !== undefined) return quick;
@@ -218,13 +222,13 @@ class LateList<T> implements ProxyHandler<T[]> {
 export function withoutViews(value: unknown, known: KnownParts | null = null, depth = 0): unknown {
   // The encoding rejects cycles later.
   if (typeof value !== "object" || value === null || depth > DEPTH_MAX || known?.isGiven(value) === true) return value;
-  const content = (value as { readonly [CONTENT]?: object })[CONTENT] ?? value;
-  const isView = content !== value;
-  if (Array.isArray(value)) return plainParts(content as readonly unknown[], isView, known, depth) ?? value;
+  const isView = (value as { readonly [IS_VIEW]?: true })[IS_VIEW] === true;
+  if (Array.isArray(value)) return plainParts(value, isView, known, depth) ?? value;
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype !== Object.prototype && prototype !== null) return value;
-  const fields = Object.keys(content);
-  const given = fields.map((field) => (content as { readonly [field: string]: unknown })[field]);
+  const record = isView ? (behind.get(value) ?? value) : value;
+  const fields = Object.keys(record);
+  const given = fields.map((field) => (record as { readonly [field: string]: unknown })[field]);
   const parts = plainParts(given, isView, known, depth);
   return parts === null ? value : Object.fromEntries(fields.map((field, index) => [field, parts[index]]));
 }
