@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import { forAll } from "./for-all.ts";
 import { functionOf, model, setOf } from "./model/model.ts";
+import type { PlainSet } from "./model/model.ts";
 import { run } from "./run.ts";
 import { countingCluster } from "./testing/counting.ts";
 import { failureOf } from "./testing/failure.ts";
 
 const NAMES = ["ada", "bob", "cyn"] as const;
 type Name = (typeof NAMES)[number];
-type State = { readonly count: Record<Name, number>; readonly done: { has(name: Name): boolean } };
+type State = { readonly count: Record<Name, number>; readonly done: PlainSet<Name> };
 type Claim = (state: State, name: Name) => boolean;
 
 /** Each name counts up to `top`, and is then done. */
@@ -29,6 +30,8 @@ const CLAIMS: Record<string, Claim> = {
   "fails for the last name alone": (s, name) => name !== "cyn" || s.count[name] < 2,
   "fails for the first name alone": (s, name) => name !== "ada" || s.count[name] < 2,
   "reads a set late": (s, name) => s.count[name] < 2 || !s.done.has(name),
+  "makes one name read a whole set": (s, name) =>
+    !s.done.some((other) => other === "cyn" && name === "bob" && s.count[name] < 2),
   "holds nowhere": (s, name) => name !== "bob" || s.count[name] < 0,
   "holds only in the end": (s, name) => s.done.has(name),
 };
@@ -84,6 +87,17 @@ test("it holds for no items, and keeps the items that it got", async () => {
   const it = forAll(names, () => false);
   names.push("ada");
   expect((await run(counters({ always: { it } }))).verdict).toBe("holds");
+});
+
+test("its items keep their types", async () => {
+  const subject = model(
+    { queue: functionOf(["ada", "bob"], [] as readonly number[]) },
+    {
+      actions: (action) => ({ rest: action(() => ({})) }),
+      always: { shortQueues: forAll(["ada", "bob"], (s, name) => s.queue[name].length <= 3) },
+    },
+  );
+  expect((await run(subject)).verdict).toBe("holds");
 });
 
 test("it works in a cluster", async () => {

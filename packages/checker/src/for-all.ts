@@ -10,7 +10,7 @@ const CLAIMS = Symbol.for("quorate.claims");
  * `(state) => items.every((item) => holds(state, item))`. But the results for each item are remembered separately, so `holds` is called
  * once for each value that it reads, and not for each combination with the values of all other items.
  */
-export function forAll<Item, State>(
+export function forAll<const Item, State>(
   items: readonly Item[],
   holds: (state: State, item: Item) => boolean,
 ): Holds<State> {

@@ -39,15 +39,21 @@ export function predicatesOf<View>(
   afterStep: (before: View, after: View) => View = (_, after) => after,
 ): Predicates {
   const overState = (kind: string, name: string, holds: (state: View) => boolean): StatePredicate => {
-    const claims = claimsOf(holds)?.map((claim) => inOnePiece(kind, name, claim));
-    return claims === undefined ? inOnePiece(kind, name, holds) : new AllClaims(name, claims);
-  };
-  const inOnePiece = (kind: string, name: string, holds: (state: View) => boolean): StatePredicate => {
     const reader = `${kind} ${name}`.trim();
     const given = (): string => `the state ${show([system.describeState(system.to)])}`;
-    const state = view(system.to, () => tracked.readsWhole);
-    const tracked: Tracked<boolean> = trackedBoolean(reader, recorder, () => holds(state), { given, orders });
-    return new TrackedPredicate(name, tracked);
+    // All claims share one view, since a view has a getter for each slot.
+    let running: Tracked<boolean> | null = null;
+    const state = view(system.to, () => running?.readsWhole === true);
+    const overClaim = (claim: typeof holds): StatePredicate => {
+      const call = (): boolean => {
+        running = tracked;
+        return claim(state);
+      };
+      const tracked: Tracked<boolean> = trackedBoolean(reader, recorder, call, { given, orders });
+      return new TrackedPredicate(name, tracked);
+    };
+    const claims = claimsOf(holds);
+    return claims === null ? overClaim(holds) : new AllClaims(name, claims.map(overClaim));
   };
   const overStep = (name: string, holds: (before: View, after: View) => boolean): StatePredicate => {
     const reader = `step property ${name}`;
