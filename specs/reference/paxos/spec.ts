@@ -1,11 +1,11 @@
 import { functionOf, integer, model, setOf, spec } from "@quorate/checker";
 import type { PlainSet } from "@quorate/checker";
+import { inWays } from "../../shared/in-ways.ts";
 import {
   acceptorsOf,
   ballotsUpTo,
   chosen,
   decidedBallots,
-  inWays,
   majoritiesOf,
   showsSafeAt,
   valuesOf,

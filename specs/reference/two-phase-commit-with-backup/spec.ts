@@ -1,11 +1,7 @@
 import { flag, functionOf, integer, model, spec, value } from "@quorate/checker";
+import { inWays } from "../../shared/in-ways.ts";
 import { consistency, notCommitted, resourceManagers, stability } from "../transaction-commit/transactionCommit.ts";
 import type { Rm, RmState, RmStates } from "../transaction-commit/transactionCommit.ts";
-
-/** `update`, repeated for each way in which TLC finds the same successor. */
-function times<U>(ways: number, update: U): readonly U[] {
-  return Array.from({ length: ways }, () => update);
-}
 
 export default spec({
   about: "Two-phase commit whose transaction manager may crash after it has decided, with a backup that takes over.",
@@ -48,8 +44,8 @@ export default spec({
           ts: action((s) => {
             if (s.tmPc !== "TS") return undefined;
             return [
-              ...times(waysToCommit(s.rmState), { tmPc: "TC" as const }),
-              ...times(waysToAbort(s.rmState), { tmPc: "TA" as const }),
+              ...inWays(waysToCommit(s.rmState), { tmPc: "TC" as const }),
+              ...inWays(waysToAbort(s.rmState), { tmPc: "TA" as const }),
             ];
           }),
           tc: action((s) => (s.tmPc === "TC" ? { tmState: "commit", tmPc: "F1" } : undefined)),
@@ -68,8 +64,8 @@ export default spec({
             if (s.btmPc !== "BTS") return undefined;
             if (s.tmState !== "hidden") return undefined;
             return [
-              ...times(waysToCommit(s.rmState), { btmPc: "BTC" as const }),
-              ...times(waysToAbort(s.rmState), { btmPc: "BTA" as const }),
+              ...inWays(waysToCommit(s.rmState), { btmPc: "BTC" as const }),
+              ...inWays(waysToAbort(s.rmState), { btmPc: "BTA" as const }),
             ];
           }),
           btc: action((s) => (s.btmPc === "BTC" ? { tmState: "commit", btmPc: "Done" } : undefined)),
@@ -83,9 +79,9 @@ export default spec({
             // It aborts because it is working, or because it was told to: two ways, if both are true.
             const waysToAbortAlone = (state === "working" ? 1 : 0) + (s.tmState === "abort" ? 1 : 0);
             return [
-              ...times(state === "working" ? 1 : 0, { rmState: { [rm]: "prepared" as const } }),
-              ...times(s.tmState === "commit" ? 1 : 0, { rmState: { [rm]: "committed" as const } }),
-              ...times(waysToAbortAlone, { rmState: { [rm]: "aborted" as const } }),
+              ...inWays(state === "working" ? 1 : 0, { rmState: { [rm]: "prepared" as const } }),
+              ...inWays(s.tmState === "commit" ? 1 : 0, { rmState: { [rm]: "committed" as const } }),
+              ...inWays(waysToAbortAlone, { rmState: { [rm]: "aborted" as const } }),
               mayFail ? { rmState: { [rm]: "failed" as const } } : {},
             ];
           }),

@@ -1,16 +1,8 @@
 import { functionOf, model, setOf } from "@quorate/checker";
 import type { Model } from "@quorate/checker";
+import { inWays } from "../../shared/in-ways.ts";
 import { consensus } from "../consensus/consensus.ts";
-import {
-  chosen,
-  conflictsWith,
-  decidedBallots,
-  hasReached,
-  inWays,
-  lowestOf,
-  safeAt,
-  waysToShowSafeAt,
-} from "./voting.ts";
+import { chosen, conflictsWith, decidedBallots, hasReached, lowestOf, safeAt, waysToShowSafeAt } from "./voting.ts";
 import type { Quorum, Vote } from "./voting.ts";
 
 /** Voting among `acceptors`, by the numbered `ballots`. */

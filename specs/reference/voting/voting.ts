@@ -36,13 +36,6 @@ export function ballotsUpTo(maxBallot: number): readonly number[] {
   return ballots;
 }
 
-/** An update once for each way in which its action is possible, since TLC counts each. */
-export function inWays<Update>(ways: number, update: Update): readonly Update[] {
-  const updates: Update[] = [];
-  while (updates.length < ways) updates.push(update);
-  return updates;
-}
-
 /** The smallest majorities of `acceptors`. TLC tries each of them. */
 export function majoritiesOf(acceptors: readonly string[]): readonly Quorum[] {
   return subsetsOf(acceptors, Math.floor(acceptors.length / 2) + 1);
