@@ -5,6 +5,7 @@ import type { PlainSet } from "./model/model.ts";
 import { run } from "./run.ts";
 import { countingCluster } from "./testing/counting.ts";
 import { failureOf } from "./testing/failure.ts";
+import { compareReduced } from "./testing/reduced.ts";
 
 const NAMES = ["ada", "bob", "cyn"] as const;
 type Name = (typeof NAMES)[number];
@@ -48,9 +49,12 @@ const PLACES: Record<string, (predicate: (state: State) => boolean) => object> =
 
 async function findings(options: object) {
   try {
-    const { verdict, distinct, generated, depth, properties } = await run(counters(options));
+    const { verdict, distinct, generated, depth, properties, failure } = await run(counters(options));
+    expect(failure).toBeNull();
     return { verdict, distinct, generated, depth, properties };
   } catch (error) {
+    // Any other error would be the same in both forms, and so pass for an equal result.
+    if (!String(error).includes("its constraint excludes every initial state")) throw error;
     return String(error);
   }
 }
@@ -74,6 +78,22 @@ test("a claim is called for the values that it reads, and not for their combinat
   };
   expect(await callsWith((claim) => (s) => NAMES.every((name) => claim(s, name)))).toBeGreaterThan(3 * 16 ** 3);
   expect(await callsWith((claim) => forAll(NAMES, claim))).toBeLessThan(200);
+});
+
+test("all claims get one view of the state, since each view takes memory for every slot", async () => {
+  const views = new Set<State>();
+  await run(counters({ always: { it: forAll(NAMES, (s: State) => views.add(s).size > 0) } }));
+  expect(views.size).toBe(1);
+});
+
+test.each([
+  ["nobody", true],
+  ["right", false],
+])("a reduced search takes dead messages out only if no claim reads messages: %s does", (reader, isReduced) => {
+  const subject = countingCluster({
+    always: { it: forAll(["left", "right"], (s, name) => (name === reader ? s.messages.length < 2 : s.node(name).up)) },
+  });
+  expect(compareReduced(subject, 100)).toMatchObject({ isReduced, verdict: { violated: null } });
 });
 
 test("it is an ordinary function too, which stops at the first false claim", () => {
