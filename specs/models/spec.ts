@@ -40,7 +40,10 @@ export default spec({
     links: choice("what links do to messages", ["fair-loss", "reliable", "arbitrary"]),
     nodes: choice("how one node fails", ["crash-recovery", "crash-stop", "byzantine"]),
     timing: choice("synchronous always, from some moment on, or never", ["partial", "synchronous", "asynchronous"]),
-    phases: choice("how long timers have been running at that moment: any time, or all begin again", ["any", "equal"]),
+    phases: choice(
+      "the timers when the cluster becomes synchronous: each may have run for any time, or all begin again",
+      ["any", "equal"],
+    ),
   },
   matrix: {
     rows: ["links", "nodes", "timing"],

@@ -44,7 +44,10 @@ export default spec({
     elections: integer("election timeouts per run before that, at most", { min: 0, max: 3, default: 1 }),
     crashes: integer("crashes per run before that, at most", { min: 0, max: 2, default: 0 }),
     stops: integer("nodes that stop before that and don't restart, at most", { min: 0, max: 1, default: 0 }),
-    phases: choice("how long timers have been running at that moment: any time, or all begin again", ["any", "equal"]),
+    phases: choice(
+      "the timers when the cluster becomes synchronous: each may have run for any time, or all begin again",
+      ["any", "equal"],
+    ),
     losses: integer("lost messages per run before that, at most", { min: 0, max: 2, default: 0 }),
     commands: integer("commands that a client broadcasts", { min: 0, max: 2, default: 0 }),
     terms: integer("the highest term to explore", { min: 1, max: 9, default: 5 }),

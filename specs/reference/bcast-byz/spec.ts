@@ -38,7 +38,7 @@ export default spec({
       uponAcceptSentBefore: (pc, echoes) => (pc === "SE" && echoes >= n - t ? "AC" : undefined),
     } satisfies { readonly [name: string]: Rule };
 
-    /** Whether a rule applies in a control state for any number of echoes. If not, no messages have to be read. */
+    /** Whether a rule applies in a control state for any number of echoes. If not, the echoes need not be read. */
     const mayApply = (rule: Rule, pc: ControlState): boolean =>
       Array.from({ length: n + 1 }, (_, echoes) => rule(pc, echoes)).some((next) => next !== undefined);
 
