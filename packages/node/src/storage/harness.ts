@@ -1,15 +1,16 @@
 /** Helpers for the tests of storage: a simple durable state, and temporary folders. */
 
-import { cpSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { closeSync, cpSync, mkdirSync, mkdtempSync, openSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Log, Plain } from "@quorate/core";
 import { Page } from "../pages/page.ts";
 import type { PlainPage } from "../pages/page.ts";
-import { openDatabase } from "./database.ts";
+import { dataFile, openDatabase } from "./database.ts";
 import type { Operation } from "./database.ts";
 import { readRecords } from "./file-check.ts";
 import type { Layout, SnapshotParts } from "./layout.ts";
+import { PageFile } from "./page-file.ts";
 import { entriesKey, nameOf, seal, unsealEntries } from "./record.ts";
 import { openStorage } from "./storage.ts";
 import type { Storage, StorageOptions } from "./storage.ts";
@@ -38,12 +39,24 @@ export async function inFolder(use: (directory: string) => Promise<void>): Promi
 
 /**
  * Copies an open `directory` as a kill would leave it. There must be no write to the journal at that time: then the journals'
- * files do not change, and LMDB's file is valid at any moment.
+ * files do not change. LMDB's thread may still commit, and a copy could then get the new meta page without all that it refers to.
  */
 export function crashed(directory: string, name: string): string {
   const copy = `${directory}-${name}`;
-  cpSync(directory, copy, { recursive: true });
-  return copy;
+  for (;;) {
+    const before = lastTransaction(directory);
+    cpSync(directory, copy, { recursive: true });
+    if (lastTransaction(directory) === before) return copy;
+  }
+}
+
+function lastTransaction(directory: string): number {
+  const file = openSync(dataFile(directory), "r");
+  try {
+    return new PageFile(file).latestMeta().transaction;
+  } finally {
+    closeSync(file);
+  }
 }
 
 /** A page with a few entries, which depend on `name` and `number`. */
