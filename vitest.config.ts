@@ -44,10 +44,15 @@ const COLLECTOR = [
 /** Most tests are over before V8's best code would pay off. With less inlining, it compiles sooner. */
 const COMPILER = ["--max-inlined-bytecode-size-cumulative=100"];
 
-/** Only npm needs these certificates. Each process of Node would read them, which takes longer than the rest of its start. */
-const WITHOUT_CERTIFICATES = { NODE_EXTRA_CA_CERTS: "" };
-
 const ROOT = fileURLToPath(new URL(".", import.meta.url)).replaceAll("\\", "/");
+
+/** Lets the processes of tests start sooner. */
+const QUICK_START = {
+  // Only npm needs these certificates. Each process of Node would read them, which takes longer than the rest of its start.
+  NODE_EXTRA_CA_CERTS: "",
+  // Otherwise each of them removes the types from hundreds of sources again. Node notices if a source has changed.
+  NODE_COMPILE_CACHE: `${ROOT}node_modules/.cache/tests`,
+};
 
 /** Vitest watches only the modules that it has loaded itself. */
 const IS_SINGLE_RUN = process.argv.includes("run") && !process.argv.some((word) => /^(-w|--watch)/.test(word));
@@ -68,7 +73,7 @@ function importedByNode(...folders: readonly string[]) {
  */
 function project(name: string, root: string, { exclude = [], ...more }: ProjectConfig = {}) {
   const files = { include: ["**/*.test.ts"], exclude: ["**/node_modules/**", LONG, INSTALL, ...exclude] };
-  return { extends: true as const, test: { name, root, ...files, isolate: false, env: WITHOUT_CERTIFICATES, ...more } };
+  return { extends: true as const, test: { name, root, ...files, isolate: false, env: QUICK_START, ...more } };
 }
 
 const COMPARING_PAGES: ProjectConfig = { setupFiles: ["src/pages/testing/equality.ts"] };
@@ -94,7 +99,7 @@ const config: ViteUserConfig = defineConfig({
       project("node-spies", "packages/node", { ...COMPARING_PAGES, include: [...SPYING] }),
       project("specs", "specs"),
       project("tools", "tools", NODE_WITHOUT_VITEST),
-      { extends: true, test: { name: "long", include: [LONG], env: WITHOUT_CERTIFICATES, ...NODE_WITHOUT_VITEST } },
+      { extends: true, test: { name: "long", include: [LONG], env: QUICK_START, ...NODE_WITHOUT_VITEST } },
       // npm takes minutes on a busy machine, several times in each of these.
       {
         extends: true,
