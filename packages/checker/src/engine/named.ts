@@ -63,10 +63,6 @@ function fieldsOfThis(this: object): object {
   return { ...this };
 }
 
-function itemsOfThis(this: readonly unknown[]): readonly unknown[] {
-  return [...this];
-}
-
 const known = new WeakMap<object, object>();
 
 /** The same for a record that is returned repeatedly. Returns the same object each time. */
@@ -105,13 +101,18 @@ export interface OwnFields {
 
 /** A list in a state: an array whose items are read on first access. */
 export function lateList<T>(source: ListSource<T>): readonly T[] {
-  const items: Unread<T> = [];
-  items[INSPECT] = itemsOfThis;
-  return new Proxy<T[]>(items, new LateList(source));
+  return new Proxy<T[]>(new Unread<T>(), new LateList(source));
 }
 
-/** Until the items are read, `console.log` would show an empty list. */
-type Unread<T> = T[] & { [INSPECT]?: typeof itemsOfThis };
+/**
+ * Until the items are read, `console.log` would show an empty list. The method is inherited, since V8 is slow to freeze an array
+ * from which a field was deleted.
+ */
+class Unread<T> extends Array<T> {
+  [INSPECT](): readonly T[] {
+    return [...this];
+  }
+}
 
 type Predicate<T> = readonly [predicate: (item: T, index: number, list: readonly T[]) => unknown, self?: unknown];
 
@@ -159,6 +160,10 @@ class LateList<T> implements ProxyHandler<T[]> {
     return Reflect.preventExtensions(this.#all(items));
   }
 
+  getPrototypeOf(): object {
+    return Array.prototype;
+  }
+
   setPrototypeOf(items: T[], prototype: object | null): boolean {
     return Reflect.setPrototypeOf(this.#all(items), prototype);
   }
@@ -177,7 +182,7 @@ class LateList<T> implements ProxyHandler<T[]> {
 
   #all(items: T[]): T[] {
     if (this.#isRead) return items;
-    Reflect.deleteProperty(items, INSPECT);
+    Object.setPrototypeOf(items, Array.prototype);
     for (const item of this.#source.read()) items.push(item);
     this.#isRead = true;
     return Object.freeze(items) as T[];
