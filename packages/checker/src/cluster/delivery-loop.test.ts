@@ -9,6 +9,7 @@ import { randomGossip } from "../testing/random-gossip.ts";
 import type { Cluster } from "./cluster.ts";
 
 const NEVER = Number.POSITIVE_INFINITY;
+const WIDE = 30_000;
 const IN_TURNS = { parts: 2, levelsAlone: 2, next: [1, 2, 1, 2, 1, CUT], statesATurn: 50 };
 
 /** A search that uses the flat loop from so many states on, and the number of states that it has expanded without it. */
@@ -66,8 +67,12 @@ test("several searches that share the work find the same with it", async () => {
   // The loop has no recent states. With them the general code takes back fewer, gets further in a turn, and keeps other states.
   const schedule = { ...IN_TURNS, hasRecent: false };
   const property = fc.property(randomGossip, ({ subject }) => {
+    // A few clusters have so many states in five levels that one of them would take minutes.
+    const { explorer: alone } = searchOf(subject(), { isSecond: false, depthMax: 5, statesMax: WIDE }, 0);
+    alone.advance(NEVER);
+    const depthMax = alone.distinct < WIDE ? 5 : 4;
     const findings = (flatFrom: number) =>
-      exploreInTurns(subject(), { ...schedule, flatFrom }, { depthMax: 5 }).map((search) => [
+      exploreInTurns(subject(), { ...schedule, flatFrom }, { depthMax }).map((search) => [
         search.distinct,
         search.generated,
         search.passedOver,
