@@ -59,6 +59,8 @@ const USES: { [name: string]: (list: string[]) => unknown } = {
   assign: (list) => Reflect.set(list, 0, "d"),
   delete: (list) => Reflect.deleteProperty(list, 0),
   prototype: (list) => Reflect.setPrototypeOf(list, null),
+  isPlainArray: (list) => Object.getPrototypeOf(list) === Array.prototype,
+  mapGivesPlainArray: (list) => Object.getPrototypeOf(list.map(String)) === Array.prototype,
   thirdArgument: (list) => list.forEach((_, __, all) => all.pop()),
   index: (list) => [list[1], list.length],
 };
