@@ -8,7 +8,7 @@ import type { EtcdClient } from "./client.ts";
 import { EndedError } from "./member-process.ts";
 import type { Ending } from "./member-process.ts";
 import type { Fault } from "./schedule.ts";
-import { apiId, demandExit, eventually, killAll, leaderSeenBy, memberOf, wait } from "./stage.ts";
+import { apiId, demandExit, eventually, killAll, leaderSeenBy, memberOf, wait, within } from "./stage.ts";
 import type { Exit, Stage } from "./stage.ts";
 
 /** How a removed member exits: see the exit codes in the README of packages/node. */
@@ -132,8 +132,8 @@ async function remove(stage: Stage, name: string): Promise<void> {
     if (ID !== null) await client.member("MemberRemove", { ID });
   });
   if (child === null) return;
-  const ending = await Promise.race([child.ended, wait(LEAVE_MS)]);
-  if (ending !== undefined) return demandExit(stage, name, ending, [REMOVED]);
+  const ending = await within(LEAVE_MS, child.ended);
+  if (ending !== null) return demandExit(stage, name, ending, [REMOVED]);
   complain(`${name} was removed, and still runs after ${LEAVE_MS / 1_000} s`);
   await child.kill();
 }

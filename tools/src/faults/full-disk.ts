@@ -13,7 +13,7 @@ import type { OtherDisk } from "./cluster.ts";
 import { EndedError } from "./member-process.ts";
 import type { Ending } from "./member-process.ts";
 import type { Fault } from "./schedule.ts";
-import { demandExit, memberOf, wait } from "./stage.ts";
+import { demandExit, memberOf, wait, within } from "./stage.ts";
 import type { Exit, Stage } from "./stage.ts";
 
 /** How a member exits if its disk is full: see the exit codes in the README of packages/node. */
@@ -176,10 +176,10 @@ async function endWithoutRoom({ cluster }: Stage, name: string): Promise<Ending 
   child.expectEnd();
   let isOver = false;
   const pressing = press();
-  const ending = await Promise.race([child.ended, wait(FULL_MS)]);
+  const ending = await within(FULL_MS, child.ended);
   isOver = true;
   await pressing;
-  return ending ?? null;
+  return ending;
 
   async function press(): Promise<void> {
     while (!isOver) {

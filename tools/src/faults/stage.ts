@@ -29,6 +29,17 @@ export function wait(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
+/** The result of `what`, or null if it takes longer. It leaves no timer, which would keep the command running after its report. */
+export async function within<T>(ms: number, what: Promise<T>): Promise<T | null> {
+  const late = Promise.withResolvers<null>();
+  const timer = setTimeout(late.resolve, ms, null);
+  try {
+    return await Promise.race([what, late.promise]);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 /** The maximum time for an operation that only a change of leaders can delay, on a machine with other work. */
 const EVENTUALLY_MS = 60_000;
 
