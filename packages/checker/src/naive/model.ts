@@ -91,25 +91,11 @@ function viewOf(variables: ModelVariables, state: State): ModelState<Variables> 
   );
 }
 
-const fieldsOf = new WeakMap<object, SetFields>();
-/** All sets share them, since V8 makes a new shape for each list with getters of its own. */
-const getters = new Map<string, PropertyDescriptor>();
-
-function getterOf(name: string): PropertyDescriptor {
-  return {
-    get(this: object): unknown {
-      return fieldsOf.get(this)?.get(name);
-    },
-    configurable: true,
-  };
-}
-
 function plainSet(items: readonly Plain[]): PlainSet<Plain> {
   const has = (item: Plain): boolean => items.some((other) => encode(other) === encode(item));
   const list = [...items];
   const own = new SetFields(() => items, has);
-  fieldsOf.set(list, own);
-  for (const name of own.names) Object.defineProperty(list, name, getters.getOrInsertComputed(name, getterOf));
+  for (const name of own.names) Object.defineProperty(list, name, { get: () => own.get(name), configurable: true });
   return list as readonly Plain[] as PlainSet<Plain>;
 }
 

@@ -1,6 +1,6 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { model, value } from "../model/model.ts";
+import { model, setOf, value } from "../model/model.ts";
 import { assertAgreement, Sample } from "../testing/agreement.ts";
 import { assertUntilEnough } from "../testing/enough.ts";
 import { randomModel } from "../testing/random-model.ts";
@@ -42,4 +42,15 @@ test("the same with more instances of actions than a word has bits, where the la
     },
   );
   expect(assertAgreement(subject, {}).distinct).toBe(71);
+});
+
+test("both give a set its size behind a spec's own proxy", () => {
+  const subject = model(
+    { votes: setOf(["ada"]) },
+    {
+      actions: (action) => ({ stay: action(() => ({})) }),
+      always: { counted: ({ votes }) => new Proxy(votes, {}).size === 1 },
+    },
+  );
+  expect(assertAgreement(subject, {}).violated).toBeNull();
 });
