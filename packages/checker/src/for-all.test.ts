@@ -87,7 +87,7 @@ test("all claims get one view of the state, since each view takes memory for eve
 });
 
 test.each([
-  ["nobody", true],
+  ["no claim", true],
   ["right", false],
 ])("a reduced search takes dead messages out only if no claim reads messages: %s does", (reader, isReduced) => {
   const subject = countingCluster({
