@@ -43,8 +43,9 @@ function tally(): Tally {
   return { answered: 0, failed: 0 };
 }
 
+/** Calls at least once: on a busy machine, the time can be over before the last client begins. */
 async function repeat(connection: Connection, { path, request }: Call, end: number, counts: Tally): Promise<void> {
-  while (performance.now() < end) {
+  do {
     try {
       await connection.call(path, request, "dropped");
       counts.answered += 1;
@@ -52,5 +53,5 @@ async function repeat(connection: Connection, { path, request }: Call, end: numb
       counts.failed += 1;
       await pause(BACK_OFF_MS);
     }
-  }
+  } while (performance.now() < end);
 }

@@ -7,10 +7,10 @@ import { measureSurvival, survivalRow } from "./small-heaps.ts";
 
 const folder = () => mkdtempSync(join(tmpdir(), "small-heaps-"));
 
-test("a member that survives has a row with its answered calls", async () => {
+test("a member that survives has a row with the calls of every client, however short the time", async () => {
   const of = { name: "alone", size: 1, heapMiB: 256 };
-  const seen = await measureSurvival(of, 1, folder());
-  expect(survivalRow(of, seen)).toMatch(/^alone +256 +0 +[1-9]\d* +[01]\.\d\d +[1-9]\d* of \d+( +\d+ of [1-9]\d*){2}$/);
+  const seen = await measureSurvival(of, 0, folder());
+  expect(survivalRow(of, seen)).toMatch(/^alone +256 +0 +[1-9]\d* +[01]\.\d\d +[1-9]\d* of 550 +\d of 2 +\d of 1$/);
 });
 
 test("a member that ends by itself is counted, and one that the benchmark has killed is not", async () => {
