@@ -34,7 +34,11 @@ let liveShare = 0;
 
 /** Whether live values fill nearly all of the heap. Takes microseconds unless the heap looks full. */
 export function isHeapFull(): boolean {
-  if (usedShare() < Math.max(USED_MAX, liveShare + GROWTH)) return false;
+  const looksFull = (): boolean => usedShare() >= Math.max(USED_MAX, liveShare + GROWTH);
+  if (!looksFull()) return false;
+  // Young garbage can be half of a small heap, and is far quicker to collect.
+  collector()({ type: "minor" });
+  if (!looksFull()) return false;
   collectGarbage();
   liveShare = usedShare();
   return liveShare >= USED_MAX;
@@ -85,6 +89,12 @@ function heapBytes(limit: number = getHeapStatistics().heap_size_limit): number 
 }
 
 export function collectGarbage(): void {
-  setFlagsFromString("--expose-gc");
-  (runInNewContext("gc") as () => void)();
+  collector()();
+}
+
+let gc: NodeJS.GCFunction | undefined;
+
+function collector(): NodeJS.GCFunction {
+  if (gc === undefined) setFlagsFromString("--expose-gc");
+  return (gc ??= runInNewContext("gc") as NodeJS.GCFunction);
 }

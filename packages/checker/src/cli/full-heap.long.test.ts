@@ -23,6 +23,12 @@ workplace.write("large.ts", largeSpec());
 const withHeap = (mebibytes: number, ...words: string[]) =>
   workplace.checkIn(".", words, { NODE_OPTIONS: `--max-old-space-size=${mebibytes}` });
 
+/**
+ * For tests of the advice's wording. With the usual space for young objects, V8 has to look through all of so small a heap whenever
+ * that space is full, and a run takes twice as long.
+ */
+const FEW_YOUNG = "--max-semi-space-size=4";
+
 const WARNING =
   "Node's heap of 64 MiB is full, so no more states were explored. " +
   "If the machine has more memory, set NODE_OPTIONS=--max-old-space-size=128 or higher.";
@@ -56,7 +62,7 @@ test.concurrent("so has a replay that searches for its bug", async () => {
 
 test.concurrent("a size on Node's command line can't be changed by NODE_OPTIONS", async () => {
   const command = fileURLToPath(new URL("../../bin/check.mjs", import.meta.url));
-  const words = ["--max-old-space-size=64", command, "run", "large.ts"];
+  const words = [FEW_YOUNG, "--max-old-space-size=64", command, "run", "large.ts"];
   await expect(promisify(execFile)(process.execPath, words, { cwd: workplace.folder })).rejects.toMatchObject({
     code: EXIT.incomplete,
     stdout: expect.stringContaining("start Node with --max-old-space-size=128 or higher."),
@@ -80,7 +86,7 @@ test.concurrent("a small checkpoint goes on with a smaller heap", async () => {
 
 test.concurrent("a percentage counts instead of a size, as for Node, and the advice names it", async () => {
   const percent = (100 * 64.5 * 2 ** 20) / Math.min(totalmem(), process.constrainedMemory() || Infinity);
-  const NODE_OPTIONS = `--max-old-space-size-percentage=${percent.toExponential()} --max-old-space-size=4000`;
+  const NODE_OPTIONS = `--max-old-space-size-percentage=${percent.toExponential()} --max-old-space-size=4000 ${FEW_YOUNG}`;
   const { stdout, code } = await workplace.checkIn(".", ["run", "large.ts"], { NODE_OPTIONS });
   expect([code, stdout]).toEqual([EXIT.incomplete, expect.stringContaining("Node's heap of 64 MiB is full")]);
   expect(stdout).toContain("raise --max-old-space-size-percentage until it gives 128 MiB or more.");
