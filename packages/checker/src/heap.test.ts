@@ -1,18 +1,18 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 
-/** Adds young lists to old ones until the heap looks full. Prints whether it is, and the collections that the answer took. */
-const script = (areKept: boolean): string => `
+/** `fill` adds young lists until so much is in use, and `settle` makes them old. */
+const script = (steps: string): string => `
   import { GCProfiler } from "node:v8";
   import { collectGarbage, heapUse, isHeapFull } from ${JSON.stringify(new URL("heap.ts", import.meta.url).href)};
   const lists = (globalThis.lists = []);
-  const fill = (mebibytes, areKept) => {
+  const fill = (mebibytes, areKept = true) => {
     while (heapUse().usedBytes < mebibytes * 2 ** 20) lists[areKept ? lists.length : 0] = new Array(10_000).fill(0);
   };
-  fill(160, true);
-  collectGarbage();
-  collectGarbage();
-  fill(200, ${areKept});
+  const settle = () => [collectGarbage(), collectGarbage()];
+  fill(160);
+  settle();
+  ${steps}
   const profiler = new GCProfiler();
   profiler.start();
   const isFull = isHeapFull();
@@ -28,15 +28,21 @@ const FLAGS = [
   "--predictable",
 ];
 
-function asked(areKept: boolean): unknown {
-  const words = [...FLAGS, "--input-type=module", "--eval", script(areKept)];
+/** Whether the heap is full after these steps, as it is from 192 MiB on, and the collections that the answer took. */
+function askedAfter(steps: string): unknown {
+  const words = [...FLAGS, "--input-type=module", "--eval", script(steps)];
   return JSON.parse(execFileSync(process.execPath, words, { encoding: "utf8" }));
 }
 
 test("young garbage is collected without a look at the old objects", () => {
-  expect(asked(false)).toEqual({ isFull: false, collections: ["Scavenge"] });
+  expect(askedAfter("fill(200, false);")).toEqual({ isFull: false, collections: ["Scavenge"] });
 });
 
 test("live values fill the heap, also if they are young", () => {
-  expect(asked(true)).toMatchObject({ isFull: true });
+  expect(askedAfter("fill(200);")).toMatchObject({ isFull: true });
+});
+
+test("a search gets no more room because an earlier one has filled the heap", () => {
+  const earlier = "fill(200); isHeapFull(); lists.length = 0; settle(); isHeapFull();";
+  expect(askedAfter(`${earlier} fill(160); settle(); fill(197);`)).toMatchObject({ isFull: true });
 });

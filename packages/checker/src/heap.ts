@@ -29,12 +29,11 @@ const MEGABYTES_SET =
 
 /** The share of the heap that has to be filled again before garbage is collected again, since that takes long. */
 const GROWTH = 0.02;
-/** The share that live values had when garbage was collected here last. */
+/** The share that live values had when garbage was collected here last, or less if less has been in use since. */
 let liveShare = 0;
 
 /** Whether live values fill nearly all of the heap. Takes microseconds unless the heap looks full. */
 export function isHeapFull(): boolean {
-  const looksFull = (): boolean => usedShare() >= Math.max(USED_MAX, liveShare + GROWTH);
   if (!looksFull()) return false;
   // Young garbage can be half of a small heap, and is far quicker to collect.
   collector()({ type: "minor" });
@@ -42,6 +41,13 @@ export function isHeapFull(): boolean {
   collectGarbage();
   liveShare = usedShare();
   return liveShare >= USED_MAX;
+}
+
+function looksFull(): boolean {
+  const share = usedShare();
+  // The values of an earlier search may be gone.
+  liveShare = Math.min(liveShare, share);
+  return share >= Math.max(USED_MAX, liveShare + GROWTH);
 }
 
 /** The warning for a run that a full heap has ended. The machine may have far more memory than Node takes by itself. */
