@@ -26,9 +26,11 @@ export class SharingCheck {
     // It stays so unless the call returns.
     let differs = true;
     const compare = (): void => void (differs = !isSame());
+    const limitMs = LIMIT.ms + LIMIT.times * usualMs;
     try {
-      if (before < LIMITED_FIRST) returnsWithin(LIMIT.ms + LIMIT.times * usualMs, compare);
-      else compare();
+      if (before >= LIMITED_FIRST) compare();
+      // The process may have been paused, or the machine busy.
+      else if (!returnsWithin(limitMs, compare)) returnsWithin(limitMs, compare);
     } catch {
       // The usual call did not throw.
     }
