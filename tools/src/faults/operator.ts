@@ -18,6 +18,9 @@ export class Operator {
   readonly #note: (what: string) => void;
   readonly #stop = new AbortController();
   readonly #watching: Promise<void>;
+  #leader: string | null = null;
+  /** Whether a request to replace that leader has failed. On a busy machine, it may only have been too slow. */
+  #isInDoubt = false;
   /** How often the leader was replaced. */
   replaced = 0;
 
@@ -36,20 +39,34 @@ export class Operator {
     let looks = 0;
     while (!this.#stop.signal.aborted) {
       await wait(LOOK_MS);
-      looks = (await this.#isLed()) ? 0 : looks + 1;
+      const leader = await this.#leaderOfMajority();
+      if (leader !== null) this.#onLeader(leader);
+      looks = leader === null ? looks + 1 : 0;
       if (looks < LOOKS) continue;
       looks = 0;
       await this.#replaceLeader();
     }
   }
 
-  /** Whether a majority of the members hears from the same leader. */
-  async #isLed(): Promise<boolean> {
+  #onLeader(leader: string): void {
+    if (this.#isInDoubt && this.#leader !== null && leader !== this.#leader) this.#onReplaced("without an answer");
+    this.#isInDoubt = false;
+    this.#leader = leader;
+  }
+
+  #onReplaced(how: string): void {
+    this.#isInDoubt = false;
+    this.replaced += 1;
+    this.#note(`  the operator has replaced the leader, ${how}`);
+  }
+
+  /** The leader from which a majority of the members hears, if there is one. */
+  async #leaderOfMajority(): Promise<string | null> {
     const seen = await this.#askAll(leaderSeenBy);
     const leaders = seen.filter((leader) => leader !== null);
-    return leaders.some(
-      (leader) => 2 * leaders.filter((other) => other === leader).length > this.#cluster.names.length,
-    );
+    const hasMajority = (leader: string): boolean =>
+      2 * leaders.filter((other) => other === leader).length > this.#cluster.names.length;
+    return leaders.find(hasMajority) ?? null;
   }
 
   /** The first member that reaches a majority replaces the leader. */
@@ -58,10 +75,10 @@ export class Operator {
       if (this.#stop.signal.aborted) return;
       try {
         await this.#cluster.ask(name, (client) => client.failover(), ANSWER_MS);
-        this.replaced += 1;
-        return this.#note(`  the operator has replaced the leader, through ${name}`);
+        return this.#onReplaced(`through ${name}`);
       } catch {
         // It is cut off, leads itself, or has just ended. Another one is asked, or all of them again.
+        this.#isInDoubt = true;
       }
     }
   }
