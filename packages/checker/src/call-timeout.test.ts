@@ -3,6 +3,7 @@ import { once } from "node:events";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { model, value } from "./model/model.ts";
 import { latenessOf, returnsWithin, runUntilStopped } from "./call-timeout.ts";
+import type { RunResult } from "./run-result.ts";
 import { run } from "./run.ts";
 
 const forever = (): never => {
@@ -58,18 +59,25 @@ test("Ctrl-C ends long work, and the process goes on", async () => {
   expect(said).toBe("interrupted\n");
 });
 
+/** A run that its time limit ends in this call of an action, which never returns. On a busy machine a short limit ends it earlier. */
+async function runUntilCall(endlessCall: number): Promise<RunResult> {
+  for (let millisecondsMax = 50; ; millisecondsMax *= 2) {
+    let calls = 0;
+    const next = (): undefined => (++calls === endlessCall ? forever() : undefined);
+    const endless = model({ n: value<number>(0) }, { actions: (action) => ({ count: action(next) }) });
+    const result = await run(endless, { millisecondsMax });
+    expect(result.limit).toBe("time-limit");
+    expect(calls).toBeLessThanOrEqual(endlessCall);
+    if (calls === endlessCall) return result;
+  }
+}
+
 test("a time limit ends a run in which a function never returns", async () => {
-  // Each search makes the first call, however busy the machine is.
-  const endless = model({ n: value<number>(0) }, { actions: (action) => ({ count: action(forever) }) });
-  expect(await run(endless, { millisecondsMax: 50 })).toMatchObject({ limit: "time-limit", distinct: 1, generated: 1 });
+  expect(await runUntilCall(1)).toMatchObject({ distinct: 1, generated: 1 });
 });
 
 test("a time limit that ends the second of two equal calls leaves `Date` as it was", async () => {
   const own = Date;
-  let calls = 0;
-  const next = (): undefined => (++calls === 2 ? forever() : undefined);
-  const endless = model({ n: value<number>(0) }, { actions: (action) => ({ count: action(next) }) });
-  expect(await run(endless, { millisecondsMax: 50 })).toMatchObject({ limit: "time-limit" });
-  expect(calls).toBe(2);
+  await runUntilCall(2);
   expect(Date).toBe(own);
 });

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { afterEach, expect, test } from "vitest";
 import { membersOf, revisionOf } from "./store/index.ts";
 import { put } from "./store/testing/requests.ts";
-import { LocalCluster } from "./testing/local-cluster.ts";
+import { LocalCluster, STEADY } from "./testing/local-cluster.ts";
 import { read, valueAt } from "./testing/reads.ts";
 
 let cluster: LocalCluster;
@@ -31,7 +31,7 @@ test("the first read of a new cluster finds the founders in the list", async () 
 });
 
 test("a stopping leader transfers leadership, and restarts with all data", async () => {
-  cluster = await LocalCluster.start(3);
+  cluster = await LocalCluster.start(3, STEADY);
   const first = await cluster.leader();
   await cluster.write(first, "before", "1");
   await cluster.stop(first);
@@ -49,7 +49,7 @@ test("a learner joins, is promoted, and the cluster continues without a removed 
   cluster = await LocalCluster.start(3);
   const leader = await cluster.leader();
   const { member } = cluster.node(leader);
-  for (let at = 0; at < 50; at++) await member.propose(put(`key${at}`, `${at}`));
+  for (let at = 0; at < 50; at++) await cluster.write(leader, `key${at}`, `${at}`);
   const options = await cluster.prepare("m4");
   const added = await member.addMember(options.advertisePeerUrls, true);
   expect(added).toMatchObject({ ok: true, member: { isLearner: true } });

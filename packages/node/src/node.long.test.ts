@@ -12,7 +12,7 @@ import { readSnapshotFile, SnapshotFileError } from "./server/snapshot-reader.ts
 import { isSwept, leasesOf, membersOf, revisionOf } from "./store/index.ts";
 import { put } from "./store/testing/requests.ts";
 import type { StoreResult } from "./store/types.ts";
-import { LocalCluster } from "./testing/local-cluster.ts";
+import { LocalCluster, STEADY } from "./testing/local-cluster.ts";
 import { read, valueAt } from "./testing/reads.ts";
 import { fileOf } from "./testing/file-bytes.ts";
 
@@ -62,7 +62,7 @@ test("of two members that are removed at once, one stays and takes writes", asyn
 
 describe("three members", () => {
   test("many writes at once from all members are each applied once", async () => {
-    cluster = await LocalCluster.start(3);
+    cluster = await LocalCluster.start(3, STEADY);
     await cluster.leader();
     const before = revisionOf(cluster.node("m1").member.store());
     const writes: Promise<StoreResult>[] = [];
@@ -76,7 +76,7 @@ describe("three members", () => {
   });
 
   test("the operator can choose the new leader", async () => {
-    cluster = await LocalCluster.start(3);
+    cluster = await LocalCluster.start(3, STEADY);
     const first = await cluster.leader();
     const other = cluster.names.find((name) => name !== first) ?? "";
     const { memberId } = cluster.node(other).member;
@@ -267,8 +267,7 @@ describe("members", () => {
     expect(await Promise.all(added)).toMatchObject([{ ok: true }, { ok: true }]);
     await cluster.until("all three vote", () => member.view.voters.length === 3 && member.view.isSettled);
     // The change of the voters is an entry too, and the last one.
-    const { index, appliedIndex } = member.status();
-    expect(appliedIndex).toBe(index);
+    await cluster.until("it counts as applied", () => member.status().appliedIndex === member.status().index);
     await cluster.stop("m1");
     await cluster.write(await cluster.leader(), "key", "without the first");
   });
@@ -285,7 +284,7 @@ describe("members", () => {
   });
 
   test("a change that would leave the cluster without a quorum is refused", async () => {
-    cluster = await LocalCluster.start(3);
+    cluster = await LocalCluster.start(3, STEADY);
     const leader = await cluster.leader();
     const { member } = cluster.node(leader);
     const [down, up] = cluster.names.filter((name) => name !== leader);

@@ -12,7 +12,7 @@ test("a node with automatic compaction removes old history", async () => {
   await cluster.write("m1", "key", "value");
   const { member } = cluster.node("m1");
   const { revision } = member.store();
-  await expect.poll(() => compactedOf(member.store()), { timeout: 60_000 }).toBeGreaterThanOrEqual(revision);
+  await expect.poll(() => compactedOf(member.store())).toBeGreaterThanOrEqual(revision);
 });
 
 test("a node refuses writes while its heap is full", async () => {

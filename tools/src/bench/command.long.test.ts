@@ -5,18 +5,18 @@ import { expect, onTestFinished, test } from "vitest";
 import { jobsIn, ROOT, selecting, timeCheck } from "./command.ts";
 import { timeInTurns } from "./in-turns.ts";
 
-test("the gate does exactly the selected jobs, and its time is read", { timeout: 120_000 }, async () => {
+test("the gate does exactly the selected jobs, and its time is read", async () => {
   const jobs = ["raft/membership:add", "mutant 6 of raft/replication"];
   const gate = await timeCheck(selecting(jobs));
   expect(jobsIn(gate)).toEqual(jobs);
   expect(gate.processorSeconds).toBeGreaterThan(0);
 });
 
-test("a command that fails gives no figure", { timeout: 120_000 }, async () => {
+test("a command that fails gives no figure", async () => {
   await expect(timeCheck(["--grep", "^$"])).rejects.toThrow(/ended with 64.\n .*matches no model/);
 });
 
-test("commands in turns get their own results, and no time counts twice", { timeout: 120_000 }, async () => {
+test("commands in turns get their own results, and no time counts twice", async () => {
   const jobs = ["raft/membership:add", "raft/lease:leases"];
   const started = performance.now();
   const runs = await timeInTurns(jobs.map((job) => ({ words: selecting([job]), root: ROOT, seconds: 1 })));
@@ -25,12 +25,12 @@ test("commands in turns get their own results, and no time counts twice", { time
   expect(runs.reduce((sum, run) => sum + run.seconds, 0)).toBeLessThanOrEqual(seconds);
 });
 
-test("a command in turns that fails gives no figure", { timeout: 120_000 }, async () => {
+test("a command in turns that fails gives no figure", async () => {
   const entrants = [[], ["--grep", "^$"]].map((words) => ({ words, root: ROOT, seconds: 1 }));
   await expect(timeInTurns(entrants)).rejects.toThrow(/ended with 64/);
 });
 
-test("each copy of a command is a process, and they give one result", { timeout: 120_000 }, async () => {
+test("each copy of a command is a process, and they give one result", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-copies-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const preload = join(folder, "preload.cjs");

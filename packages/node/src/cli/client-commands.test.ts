@@ -52,7 +52,7 @@ async function stub(answers: Answers, pieces: readonly object[] = []): Promise<S
 
 function to(...endpoints: readonly string[]): Connection {
   const files = { caFile: null, certFile: null, keyFile: null, skipVerification: false };
-  return { endpoints, ...files, dialMs: 3_000, commandMs: 60_000 };
+  return { endpoints, ...files, dialMs: 60_000, commandMs: 60_000 };
 }
 
 /** Nothing listens there, so a connection is refused at once. */
@@ -103,7 +103,7 @@ async function failure(command: Promise<unknown>): Promise<{ readonly exitCode: 
 describe("status", () => {
   test("asks every member that any endpoint knows", async () => {
     const { one, other } = await cluster();
-    expect(await statusCommand(to(NOBODY, one.endpoint), false)).toBe(EXIT.unavailable);
+    expect(await statusCommand({ ...to(NOBODY, one.endpoint), dialMs: 3_000 }, false)).toBe(EXIT.unavailable);
     const rows = printed.split("\n").map((line) => line.split("|").map((cell) => cell.trim()));
     expect(rows[3]).toEqual([
       "",
@@ -147,7 +147,7 @@ describe("status", () => {
       ],
     });
     const { endpoint } = await stub({ MemberList: list, Status: () => statusOf("10", "0") });
-    expect(await statusCommand(to(endpoint), true)).toBe(EXIT.unavailable);
+    expect(await statusCommand({ ...to(endpoint), dialMs: 3_000 }, true)).toBe(EXIT.unavailable);
     expect(JSON.parse(printed)).toMatchObject([
       {
         id: HEX.a,

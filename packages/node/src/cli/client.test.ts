@@ -69,5 +69,5 @@ test("a member may send megabytes before the client has answered", async () => {
   });
   const [[session]] = await Promise.all([opened, client.connect()]);
   const windows = () => Math.min(session.remoteSettings.initialWindowSize, session.state.remoteWindowSize);
-  await expect.poll(windows, { timeout: 10_000 }).toBeGreaterThan(10_000_000);
+  await expect.poll(windows).toBeGreaterThan(10_000_000);
 });

@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { EXIT } from "../exit.ts";
 import { freePorts } from "../free-ports.ts";
+import { PATIENT } from "./testing/member.ts";
 import { Workplace } from "./testing/workplace.ts";
 
 const workplace = new Workplace();
@@ -20,7 +21,7 @@ test("three members serve, a killed one is reported, and Ctrl-C stops the others
   const [line] = await cluster.says(/ETCDCTL_ENDPOINTS=\S+/);
   expect(line).toBe(`ETCDCTL_ENDPOINTS=${[0, 10, 20].map((at) => `127.0.0.1:${base + at}`).join(",")}`);
 
-  const endpoints = ["--endpoints", `127.0.0.1:${base}`];
+  const endpoints = ["--endpoints", `127.0.0.1:${base}`, ...PATIENT];
   const status = () => workplace.quorate("status", "--json", ...endpoints);
   // Members announce their addresses shortly after they begin to serve.
   await expect.poll(async () => (await status()).code).toBe(EXIT.ok);
@@ -132,7 +133,7 @@ test("a cluster starts again after one of its members was replaced by a learner"
   const [base = 0] = await freePorts(PORTS);
   const words = ["cluster", "--size", "2", "--base-port", `${base}`, "--data-dir", "learning"];
   const change = async (...how: readonly string[]) =>
-    (await workplace.quorate("member", ...how, "--endpoints", `127.0.0.1:${base}`)).code;
+    (await workplace.quorate("member", ...how, "--endpoints", `127.0.0.1:${base}`, ...PATIENT)).code;
   const first = workplace.start(words);
   await first.says(/Try it/);
   await expect.poll(() => change("remove", "m2")).toBe(EXIT.ok);

@@ -2,7 +2,7 @@
 
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../exit.ts";
-import { served, words } from "./testing/member.ts";
+import { PATIENT, served, words } from "./testing/member.ts";
 import { Workplace } from "./testing/workplace.ts";
 
 const workplace = new Workplace();
@@ -28,10 +28,11 @@ test("a member serves health and metrics, hides stacks from clients, and stops n
   expect(text).toContain("\netcd_server_is_leader 1\n");
   expect(text).toContain(`\netcd_server_id{server_id="${memberId}"} 1\n`);
 
+  const endpoints = ["--endpoints", clients[0] ?? "", ...PATIENT];
   let lists = 0;
   const list = async (): Promise<string> => {
     lists += 1;
-    const { code, stdout, stderr } = await workplace.quorate("member", "list", "--endpoints", clients[0] ?? "");
+    const { code, stdout, stderr } = await workplace.quorate("member", "list", ...endpoints);
     expect([code, stderr]).toEqual([EXIT.ok, ""]);
     expect(stdout).toContain(memberId);
     return stdout;
@@ -48,7 +49,7 @@ test("a member serves health and metrics, hides stacks from clients, and stops n
   const received = await figure("etcd_network_client_grpc_received_bytes_total");
   const sent = await figure("etcd_network_client_grpc_sent_bytes_total");
   const url = "http://127.0.0.1:1";
-  const updated = await workplace.quorate("member", "update", "a", "--peer-urls", url, "--endpoints", clients[0] ?? "");
+  const updated = await workplace.quorate("member", "update", "a", "--peer-urls", url, ...endpoints);
   expect([updated.code, updated.stderr]).toEqual([EXIT.ok, ""]);
   for (const [at, name] of names.entries()) expect(await figure(name)).toBeGreaterThan(before[at] ?? Infinity);
   expect(await figure("etcd_server_proposals_pending")).toBe(0);

@@ -6,6 +6,7 @@ import { ApiClient } from "../api/testing/client.ts";
 import { freePorts } from "../free-ports.ts";
 import { checkRecordings } from "../testing/check-recordings.ts";
 import { EXIT } from "../exit.ts";
+import { PATIENT } from "./testing/member.ts";
 import { Workplace } from "./testing/workplace.ts";
 
 const workplace = new Workplace();
@@ -21,7 +22,8 @@ test("after kill -9 of the leader, its operator replaces it, and nothing is lost
   const cluster = workplace.start(words);
   await cluster.says(/ETCDCTL_ENDPOINTS=\S+/);
   const endpoints = ["--endpoints", NAMES.map((_, at) => `127.0.0.1:${base + 10 * at}`).join(",")];
-  const quorate = (...command: readonly string[]) => workplace.quorate(...command, ...endpoints);
+  let timeouts = PATIENT;
+  const quorate = (...command: readonly string[]) => workplace.quorate(...command, ...endpoints, ...timeouts);
   const leader = async (): Promise<string | null> => {
     const { stdout } = await quorate("status", "--json");
     return /"name": "(m\d)"[^}]*"isLeader": true/.exec(stdout)?.[1] ?? null;
@@ -53,6 +55,8 @@ test("after kill -9 of the leader, its operator replaces it, and nothing is lost
   const [, pid] = await cluster.says(new RegExp(`${first} \\| .*starting.* pid=(\\d+)`));
   process.kill(Number(pid), "SIGKILL");
   await cluster.says(new RegExp(`${first} has ended: killed by SIGKILL`));
+  // From now on, each command waits in vain for that member.
+  timeouts = ["--dial-timeout", "6s", "--command-timeout", "60s"];
   await expect.poll(leader).toBeNull();
   const replaced = await quorate("failover");
   expect([replaced.code, replaced.stderr]).toEqual([EXIT.ok, ""]);

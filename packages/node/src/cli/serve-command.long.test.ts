@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { Etcd3 } from "etcd3";
 import { afterAll, expect, test } from "vitest";
 import { EXIT } from "../exit.ts";
-import { served, words } from "./testing/member.ts";
+import { PATIENT, served, words } from "./testing/member.ts";
 import { Workplace } from "./testing/workplace.ts";
 import type { Running } from "./testing/workplace.ts";
 
@@ -19,7 +19,7 @@ test("clients that trust the self-signed certificate can connect", async () => {
   expect(endpoint).toMatch(/^https:/);
   const cacert = ["--cacert", workplace.path("tls/fixtures/client/cert.pem")];
   await member.says(/"msg":"a member leads"/);
-  const trusted = await workplace.quorate("member", "list", "--endpoints", endpoint, ...cacert);
+  const trusted = await workplace.quorate("member", "list", "--endpoints", endpoint, ...cacert, ...PATIENT);
   expect([trusted.code, trusted.stderr]).toEqual([EXIT.ok, ""]);
   const strange = await workplace.quorate("member", "list", "--endpoints", endpoint, "--dial-timeout", "1s");
   expect(strange.code).toBe(EXIT.unavailable);

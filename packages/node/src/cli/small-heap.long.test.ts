@@ -46,7 +46,7 @@ async function filled(name: string): Promise<Etcd3> {
 
 /** A request may time out while the member works on it, and a new one may too. */
 async function expectEmpty(client: Etcd3): Promise<void> {
-  await expect.poll(() => client.getAll().count(), { timeout: 60_000 }).toBe(0);
+  await expect.poll(() => client.getAll().count()).toBe(0);
 }
 
 test("puts that arrive together with more data than the heap are carried out or refused", async () => {

@@ -27,7 +27,7 @@ async function pair(name: string): Promise<{ readonly large: Started; readonly s
     });
     const client = new ApiClient(new URL((await served(running)).clients[0] ?? "").host);
     onTestFinished(() => client.close());
-    await expect.poll(() => endOf(client.call("KV", "Range", { key })), { timeout: 60_000 }).toBe("ok");
+    await expect.poll(() => endOf(client.call("KV", "Range", { key }))).toBe("ok");
     return { running, client };
   };
   const [large, small] = await Promise.all([start(0, 2048), start(1, 128)]);

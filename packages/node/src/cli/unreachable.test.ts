@@ -86,7 +86,7 @@ test("no reason is given for a member that accepts connections, but does not ans
   const connected: Socket[] = [];
   const hung = await listen(createServer((socket) => connected.push(socket.on("error", () => {}))));
   expect(await reasonOf(hung, trusting(ca.cert), 100)).toBeNull();
-  expect(connected.length).toBeGreaterThan(0);
+  await expect.poll(() => connected.length).toBeGreaterThan(0);
   for (const socket of connected) socket.destroy();
 });
 

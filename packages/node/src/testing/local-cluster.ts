@@ -15,6 +15,9 @@ import type { MemberId, StoreCommand } from "../store/types.ts";
 const HEARTBEAT_MS = 100;
 const ELECTION_MS = 1_000;
 
+/** For tests that need the same leader throughout. On a busy machine the process can stand still for a second, and a leader then steps down. */
+export const STEADY: Partial<NodeOptions> = { electionMs: 6_000 };
+
 export type Ports = { readonly peer: number; readonly client: number };
 
 export class LocalCluster {

@@ -27,7 +27,7 @@ test("the renewals of a stream are under way together, and are answered in order
   const stream = client.stream("Lease", "LeaseKeepAlive");
   for (const ID of [1, 2, 3, 4]) stream.send({ ID });
   stream.halfClose();
-  await expect.poll(() => ends.length, { timeout: 60_000 }).toBe(4);
+  await expect.poll(() => ends.length).toBe(4);
   for (const at of [3, 2, 1, 0]) {
     ends[at]?.(at === 2 ? Promise.reject(new MemberError("noLeader")) : Promise.resolve({ ttl: 9, grantedTtl: 9 }));
   }
@@ -43,7 +43,7 @@ test("the answer to a renewal that has waited for an earlier one promises only t
   renew.mockResolvedValueOnce(life(5_000)).mockResolvedValueOnce(life(2));
   const stream = client.stream("Lease", "LeaseKeepAlive");
   for (const ID of [1, 2, 3]) stream.send({ ID });
-  await expect.poll(() => renew.mock.settledResults[2]?.type, { timeout: 60_000 }).toBe("fulfilled");
+  await expect.poll(() => renew.mock.settledResults[2]?.type).toBe("fulfilled");
   const now = performance.now.bind(performance);
   const later = vi.spyOn(performance, "now").mockImplementation(() => now() + 1_000_000);
   endFirst(null);
@@ -62,9 +62,9 @@ test("a stream has 10,000 renewals under way at most, and leaves another one 16"
   };
   const [busy, other] = [client.stream("Lease", "LeaseKeepAlive"), client.stream("Lease", "LeaseKeepAlive")];
   for (let at = 0; at < 10_100; at++) busy.send({ ID: 1 });
-  await expect.poll(() => begun["1"], { timeout: 60_000 }).toBeGreaterThanOrEqual(10_000);
+  await expect.poll(() => begun["1"]).toBeGreaterThanOrEqual(10_000);
   for (let at = 0; at < 100; at++) other.send({ ID: 2 });
-  await expect.poll(() => begun["2"], { timeout: 60_000 }).toBeGreaterThanOrEqual(16);
+  await expect.poll(() => begun["2"]).toBeGreaterThanOrEqual(16);
   expect(begun).toEqual({ "1": 10_000, "2": 16 });
   release();
   await Promise.all([busy.take(10_100), other.take(100)]);

@@ -46,10 +46,12 @@ test("a call keeps its room until its work has ended, also if its client has giv
   const linearize = vi.spyOn(served.backend, "linearize");
   linearize.mockImplementation(() => new Promise((resolve) => void waiting.push(resolve)));
   const leaving = new ApiClient(served.address);
+  // On a busy machine, the time of the reads could be over before there is a connection.
+  await leaving.call("KV", "Put", { key });
   const reads = Array.from({ length: 4 }, () => leaving.call("KV", "Range", { key }, { timeoutMs: 2_000 }));
   await Promise.allSettled(reads);
   leaving.close();
-  await expect.poll(() => served.calls.length).toBe(4);
+  await expect.poll(() => served.calls.filter((call) => call.startsWith("KV/Range"))).toHaveLength(4);
   const read = () => client.call("KV", "Range", { key, serializable: true }).then(() => "ok", String);
   expect(await read()).toContain(REFUSED);
 

@@ -45,7 +45,7 @@ test("the bursts of many streams share the room in a turn evenly", async () => {
   }
   await new Promise((resolve) => setImmediate(resolve));
   expect(handled.length).toBeLessThan(1_000);
-  await expect.poll(() => handled.length, { timeout: 60_000 }).toBe(10_000);
+  await expect.poll(() => handled.length).toBe(10_000);
   expect(handled.slice(0, 5_000).filter((stream) => stream === 49).length).toBeGreaterThan(80);
 });
 

@@ -17,6 +17,9 @@ const serving: z.ZodType<Serving> = z.object({
   memberId: z.string(),
 });
 
+/** The flags for a command whose members all run. On a busy machine, the usual timeouts may be too short. */
+export const PATIENT: readonly string[] = ["--dial-timeout", "60s", "--command-timeout", "60s"];
+
 /** The arguments for a single member, whose client and metrics ports the system chooses. */
 export async function words(name: string, ...more: readonly string[]): Promise<readonly string[]> {
   const [peer = 0] = await freePorts(1);
