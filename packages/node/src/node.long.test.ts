@@ -303,7 +303,7 @@ describe("members", () => {
 
 describe("leases", () => {
   test("end by themselves, continue when renewed, and get their full time from a new leader", async () => {
-    cluster = await LocalCluster.start(3);
+    cluster = await LocalCluster.start(3, STEADY);
     const leader = await cluster.leader();
     const { member } = cluster.node(leader);
     const follower = cluster.node(cluster.names.find((name) => name !== leader) ?? "");
