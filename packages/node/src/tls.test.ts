@@ -7,7 +7,7 @@ import { afterEach, expect, test } from "vitest";
 import { filesIn, folderWith, makeCa, makePair } from "./security/fixture.ts";
 import type { Pair } from "./security/fixture.ts";
 import { put } from "./store/testing/requests.ts";
-import { LocalCluster } from "./testing/local-cluster.ts";
+import { LocalCluster, STEADY } from "./testing/local-cluster.ts";
 
 let cluster: LocalCluster;
 const folders: string[] = [];
@@ -36,7 +36,7 @@ test("a cluster changes to another CA, one file after the other, without losing 
   const folder = folderWith({ "cert.pem": old.cert, "key.pem": old.key, "ca.pem": before.cert });
   folders.push(folder);
   const files = filesIn(folder, { clientCertAuth: true });
-  cluster = await LocalCluster.start(3, { peerTls: files, clientTls: files });
+  cluster = await LocalCluster.start(3, { ...STEADY, peerTls: files, clientTls: files });
   const leader = await cluster.leader();
   const { member } = cluster.node(leader);
   const ports = cluster.names.flatMap((name) => {
