@@ -46,7 +46,7 @@ test("a stopping leader transfers leadership, and restarts with all data", async
 });
 
 test("a learner joins, is promoted, and the cluster continues without a removed member", async () => {
-  cluster = await LocalCluster.start(3);
+  cluster = await LocalCluster.start(3, STEADY);
   const leader = await cluster.leader();
   const { member } = cluster.node(leader);
   for (let at = 0; at < 50; at++) await cluster.write(leader, `key${at}`, `${at}`);
@@ -70,7 +70,7 @@ test("a learner joins, is promoted, and the cluster continues without a removed 
 });
 
 test("a member that was down gets a snapshot if the log no longer has the entries that it lacks", async () => {
-  cluster = await LocalCluster.start(3, { snapshotCount: 100 });
+  cluster = await LocalCluster.start(3, { ...STEADY, snapshotCount: 100 });
   const leader = await cluster.leader();
   const away = cluster.names.find((name) => name !== leader) ?? "";
   await cluster.stop(away);

@@ -216,9 +216,10 @@ describe("members", () => {
 
   test("a restarted member finds a leader that was added after the cluster began", async () => {
     cluster = await LocalCluster.start(3);
-    const { member } = cluster.node(await cluster.leader());
-    const options = await cluster.prepare("m4");
-    await member.addMember(options.advertisePeerUrls, true);
+    const first = await cluster.leader();
+    const { member } = cluster.node(first);
+    await cluster.prepare("m4");
+    await cluster.add(first, "m4");
     const { memberId } = (await cluster.run("m4")).member;
     await cluster.eventually("the learner is promoted", async () => (await member.promoteMember(memberId)).ok);
     await cluster.eventually("it leads", async () => {
@@ -236,8 +237,8 @@ describe("members", () => {
     const away = cluster.names.find((name) => name !== first) ?? "";
     await cluster.stop(away);
     const { member } = cluster.node(first);
-    const options = await cluster.prepare("m4");
-    await member.addMember(options.advertisePeerUrls, true);
+    await cluster.prepare("m4");
+    await cluster.add(first, "m4");
     const { memberId } = (await cluster.run("m4")).member;
     await cluster.eventually("the learner is promoted", async () => (await member.promoteMember(memberId)).ok);
     await cluster.eventually("it leads", async () => {

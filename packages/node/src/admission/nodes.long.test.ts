@@ -109,7 +109,7 @@ test("a member that lost its disk can be replaced in the same place after it was
   await expect(cluster.run("m3", { initialClusterState: "existing" })).rejects.toThrow(AdmissionError);
   const remove = () => cluster.node("m1").member.removeMember(memberId);
   await cluster.eventually("m3 is removed", () => remove().then(({ ok }) => ok));
-  await cluster.node("m1").member.addMember(cluster.optionsOf("m3").advertisePeerUrls, true);
+  await cluster.add("m1", "m3");
   await cluster.run("m3");
   expect(await read(cluster.node("m3"), "key")).toBe("kept");
 });
@@ -142,9 +142,10 @@ async function loseAndReplaceOthers(hasToldUrls = true) {
   await cluster.stop("m3");
   lose("m3");
   for (const name of ["m4", "m5"]) {
-    const { advertisePeerUrls } = await cluster.prepare(name);
-    const { member } = cluster.node(await cluster.leader());
-    await member.addMember(advertisePeerUrls, true);
+    await cluster.prepare(name);
+    const leader = await cluster.leader();
+    const { member } = cluster.node(leader);
+    await cluster.add(leader, name);
     const { memberId } = (await cluster.run(name, unrecorded)).member;
     await cluster.eventually(`${name} is promoted`, async () => (await member.promoteMember(memberId)).ok);
   }

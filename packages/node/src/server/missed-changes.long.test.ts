@@ -15,8 +15,8 @@ afterEach(async () => {
 
 /** Adds a learner and starts it. Returns its id. */
 async function join(name: string): Promise<string> {
-  const { advertisePeerUrls } = await cluster.prepare(name);
-  await cluster.node(await cluster.leader()).member.addMember(advertisePeerUrls, true);
+  await cluster.prepare(name);
+  await cluster.add(await cluster.leader(), name);
   return (await cluster.run(name)).member.memberId;
 }
 
@@ -43,7 +43,8 @@ test("a second voter is admitted while a learner is down", async () => {
     return membersOf(cluster.node("m1").member.store()).every(({ clientUrls }) => clientUrls.length > 0);
   });
   await cluster.stop("m2");
-  await cluster.node("m1").member.addMember((await cluster.prepare("m3")).advertisePeerUrls, false);
+  await cluster.prepare("m3");
+  await cluster.add("m1", "m3", "voter");
   await cluster.run("m3");
   await cluster.write("m3", "key", "written");
   expect(await read(cluster.node("m1"), "key")).toBe("written");
@@ -73,8 +74,8 @@ test.each(protocolNames.filter((name) => abilitiesOf(name).hasLearners))(
   async (protocol) => {
     cluster = await LocalCluster.plan(3, { protocol });
     await Promise.all([cluster.run("m1"), cluster.run("m2")]);
-    const { advertisePeerUrls } = await cluster.prepare("m4");
-    await cluster.node(await cluster.leader()).member.addMember(advertisePeerUrls, true);
+    await cluster.prepare("m4");
+    await cluster.add(await cluster.leader(), "m4");
     await cluster.run("m4", { protocol });
     await expectLateLeader();
   },

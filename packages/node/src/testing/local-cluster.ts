@@ -185,6 +185,16 @@ export class LocalCluster {
     });
   }
 
+  /** Adds the member `added`, which is prepared, by a request to `name`. The request is repeated as that of `write` is. */
+  async add(name: string, added: string, role: "learner" | "voter" = "learner"): Promise<void> {
+    const { advertisePeerUrls } = this.optionsOf(added);
+    await this.eventually(`${added} is added`, async () => {
+      const result = await this.node(name).member.addMember(advertisePeerUrls, role === "learner");
+      // An earlier request may have been carried out without an answer.
+      return result.ok || result.error === "peerUrlExists";
+    });
+  }
+
   /** Removes a member by a request to `name`. The leader refuses that until it has heard from enough others. */
   async remove(name: string, id: MemberId): Promise<void> {
     await this.eventually(`${id} is removed`, async () => {
