@@ -49,7 +49,7 @@ test("a learner joins, is promoted, and the cluster continues without a removed 
   cluster = await LocalCluster.start(3, STEADY);
   const leader = await cluster.leader();
   const { member } = cluster.node(leader);
-  for (let at = 0; at < 50; at++) await cluster.write(leader, `key${at}`, `${at}`);
+  for (let at = 0; at < 50; at++) await member.propose(put(`key${at}`, `${at}`));
   const options = await cluster.prepare("m4");
   const added = await member.addMember(options.advertisePeerUrls, true);
   expect(added).toMatchObject({ ok: true, member: { isLearner: true } });

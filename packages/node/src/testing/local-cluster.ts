@@ -8,6 +8,8 @@ import { freePorts } from "../free-ports.ts";
 import { checkRecordings } from "./check-recordings.ts";
 import { startNode } from "../node.ts";
 import type { RunningNode, Telemetry } from "../node.ts";
+import { MemberError } from "../server/backend.ts";
+import type { MemberFault } from "../server/backend.ts";
 import { put } from "../store/testing/requests.ts";
 import type { MemberId, StoreCommand } from "../store/types.ts";
 
@@ -17,6 +19,10 @@ const ELECTION_MS = 1_000;
 
 /** For tests that need the same leader throughout. On a busy machine the process can stand still for a second, and a leader then steps down. */
 export const STEADY: Partial<NodeOptions> = { electionMs: 6_000 };
+
+/** How a request ends if the leader changes, and how often it is made then. */
+const BY_ELECTION: readonly MemberFault[] = ["noLeader", "leaderChanged", "timeout"];
+const TRIES_MAX = 5;
 
 export type Ports = { readonly peer: number; readonly client: number };
 
@@ -185,14 +191,19 @@ export class LocalCluster {
     });
   }
 
-  /** Adds the member `added`, which is prepared, by a request to `name`. The request is repeated as that of `write` is. */
+  /** Adds the prepared member `added` by a request to `name`. Only a request that an election has ended is repeated. */
   async add(name: string, added: string, role: "learner" | "voter" = "learner"): Promise<void> {
     const { advertisePeerUrls } = this.optionsOf(added);
-    await this.eventually(`${added} is added`, async () => {
-      const result = await this.node(name).member.addMember(advertisePeerUrls, role === "learner");
-      // An earlier request may have been carried out without an answer.
-      return result.ok || result.error === "peerUrlExists";
-    });
+    for (let tries = 1; ; tries++) {
+      try {
+        const result = await this.node(name).member.addMember(advertisePeerUrls, role === "learner");
+        // An earlier request may have been carried out without an answer.
+        if (result.ok || (tries > 1 && result.error === "peerUrlExists")) return;
+        throw new Error(`${added} was not added: ${result.error}.`);
+      } catch (error) {
+        if (tries === TRIES_MAX || !(error instanceof MemberError && BY_ELECTION.includes(error.fault))) throw error;
+      }
+    }
   }
 
   /** Removes a member by a request to `name`. The leader refuses that until it has heard from enough others. */
