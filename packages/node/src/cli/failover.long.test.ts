@@ -55,7 +55,7 @@ test("after kill -9 of the leader, its operator replaces it, and nothing is lost
   const [, pid] = await cluster.says(new RegExp(`${first} \\| .*starting.* pid=(\\d+)`));
   process.kill(Number(pid), "SIGKILL");
   await cluster.says(new RegExp(`${first} has ended: killed by SIGKILL`));
-  // From now on, each command waits in vain for that member.
+  // From now on, each command waits for the killed member until its dial timeout ends.
   timeouts = ["--dial-timeout", "6s", "--command-timeout", "60s"];
   await expect.poll(leader).toBeNull();
   const replaced = await quorate("failover");
