@@ -4,6 +4,7 @@ import { nodeId } from "@quorate/core";
 import type { NodeId, Protocol, Signature } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { run } from "../run.ts";
+import { clear, scriptedCluster, send, set } from "../testing/scripted.ts";
 import { traceText } from "../trace/text.ts";
 import { cluster } from "./cluster.ts";
 import type { Cluster, ClusterOptions } from "./cluster.ts";
@@ -109,6 +110,34 @@ test("arbitrary links forge the messages of correct nodes", async () => {
   expect(properties[0]?.trace?.slice(1).map(({ action }) => action?.name)).toEqual(Array(3).fill("forge told"));
 });
 
+const forgedIn = (subject: Cluster) =>
+  forgedMessages(subject).map(({ from, to, message }) => `${message.type} ${from} -> ${to}`);
+
+test("a liar knows the messages of a cut link, their answers, and those that are only sent because it is cut", () => {
+  const ada = { start: [send("bob", "ask"), set("wait")], wait: [send("bob", "complain")], answer: [clear("wait")] };
+  const subject = scriptedCluster(
+    { ada, bob: { ask: [send("ada", "answer")] }, cyn: {} },
+    {
+      network: { order: "fifo", cut: [["ada", "bob"]] },
+      faults: { byzantine: ["cyn"] },
+      synchrony: { timers: { wait: 1 }, since: "start" },
+    },
+  );
+  expect(forgedIn(subject).filter((forged) => forged.endsWith("bob"))).toEqual([
+    "ask cyn -> bob",
+    "complain cyn -> bob",
+    "answer cyn -> bob",
+  ]);
+});
+
+test("arbitrary links forge a message in its receiver's name if that node sends to itself", () => {
+  const subject = scriptedCluster(
+    { ada: {}, bob: { start: [send("bob", "go")] } },
+    { network: { links: "arbitrary" } },
+  );
+  expect(forgedIn(subject)).toEqual(["go ada -> bob", "go bob -> ada", "go bob -> bob"]);
+});
+
 test("fields of messages are exchanged", () => {
   const clients = {
     client: { to: NODES.slice(0, 1), requests: ["x", "y"].map((value) => ({ type: "tell", value }) as const) },
@@ -178,13 +207,13 @@ const shift: Protocol<Shift> = {
     effects: [{ type: "setTimer", timer: "rise" }],
   }),
   step({ other }, state, input) {
-    const send = (type: "ask" | "asleep") => ({ type: "send", to: other, message: { type }, after: "now" }) as const;
+    const tell = (type: "ask" | "asleep") => ({ type: "send", to: other, message: { type }, after: "now" }) as const;
     if (input.type === "receive") {
       const isAsked = input.message.type === "ask" && !state.volatile.isAwake;
-      return { state, effects: isAsked ? [send("asleep")] : [] };
+      return { state, effects: isAsked ? [tell("asleep")] : [] };
     }
     if (input.type !== "timeout") return { state, effects: [] };
-    if (input.timer === "talk") return { state, effects: [send("ask")] };
+    if (input.timer === "talk") return { state, effects: [tell("ask")] };
     const isAwake = input.timer === "rise";
     const timers = isAwake ? (["rise", "talk", "rest"] as const) : [];
     const effects = timers.map((timer) => ({ type: "setTimer", timer }) as const);

@@ -7,7 +7,7 @@
  */
 
 import { nodeId } from "@quorate/core";
-import type { NodeId, Plain, Signature } from "@quorate/core";
+import type { Effect, NodeId, Plain, Signature } from "@quorate/core";
 import type { System } from "../engine/system.ts";
 import { enter, successorsOf } from "../trace/trace.ts";
 import type { Successor } from "../trace/trace.ts";
@@ -16,7 +16,7 @@ import { Hasher } from "../values/hash.ts";
 import { Turns, watchdogFor } from "../watchdog.ts";
 import type { Watchdog } from "../watchdog.ts";
 import { liarsOf } from "./cluster.ts";
-import type { Cluster, Envelope } from "./cluster.ts";
+import type { Cluster, Envelope, NodeEvent } from "./cluster.ts";
 import { ClusterSystem } from "./system.ts";
 
 type Message = Signature["message"];
@@ -67,21 +67,25 @@ export function* forgedInTurns(
   if (liars.length === 0) return [];
   const { byzantine = [] } = options.faults ?? {};
   const nodes = Object.keys(options.nodes).map(nodeId);
-  const sent: (readonly Message[])[] = [];
-  for (const variant of variantsOf(options)) sent.push(yield* messagesWithoutFaults(variant, watchdog, expandedMax));
-  const messages = recombined(sent.flat());
-  const isCut = (from: NodeId, to: NodeId): boolean =>
-    options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) === true;
+  const byVariant: (readonly Envelope<Signature>[])[] = [];
+  for (const variant of variantsOf(options)) byVariant.push(yield* sentWithoutFaults(variant, watchdog, expandedMax));
+  const sent = byVariant.flat();
+  const messages = recombined([...new Map(sent.map(({ message }) => [encode(message), message] as const)).values()]);
+  /** A node has a link to itself only if it uses one. */
+  const isLinked = (from: NodeId, to: NodeId): boolean =>
+    from === to
+      ? sent.some((envelope) => envelope.from === from && envelope.to === to)
+      : options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) !== true;
   return liars.flatMap((from) =>
     nodes
-      .filter((to) => to !== from && !byzantine.includes(to) && !isCut(from, to))
+      .filter((to) => !byzantine.includes(to) && isLinked(from, to))
       .flatMap((to) => messages.map((message) => ({ from, to, message }))),
   );
 }
 
 /**
- * The cluster, and before it simpler ones. In so few states those have more messages, but some messages are only sent if timers don't
- * begin together, if a disk lags, or if a constraint on messages lets a run go on.
+ * The cluster, and simpler ones. In so few states those have more messages, but some messages are only sent if timers don't
+ * begin together, if a disk lags, if a link is cut, or if a constraint on messages lets a run go on.
  */
 function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] {
   const { synchrony, network, persistence = "synchronous" } = options;
@@ -91,19 +95,21 @@ function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] 
     network: { ...network, consumes: false },
   };
   const isInStep = synchrony === undefined || synchrony.phases === "equal";
+  const simplest = isInStep ? simple : { ...simple, synchrony: { ...synchrony, phases: "equal" as const } };
   return [
-    ...(isInStep ? [] : [{ ...simple, synchrony: { ...synchrony, phases: "equal" as const } }]),
+    ...(isInStep ? [] : [simplest]),
     ...(persistence === "synchronous" && network?.consumes !== true ? [] : [simple]),
     options,
+    ...((network?.cut ?? []).length === 0 ? [] : [{ ...simplest, network: { ...simplest.network, cut: [] } }]),
   ];
 }
 
-/** The messages that the nodes of a cluster send if all of them are correct. */
-function* messagesWithoutFaults(
+/** The messages that the nodes of a cluster send if all of them are correct, also over cut links. Each is in the list once. */
+function* sentWithoutFaults(
   { network, ...options }: Cluster["options"],
   watchdog: Watchdog,
   expandedMax: number,
-): Generator<void, readonly Message[]> {
+): Generator<void, readonly Envelope<Signature>[]> {
   const { nodes, clients = {}, observers = {}, timeouts = "unlimited", synchrony, constraint } = options;
   const { persistence = "synchronous" } = options;
   const { order = "none", cut = [], consumes = false } = network ?? {};
@@ -131,8 +137,15 @@ function* messagesWithoutFaults(
     if (late !== null) throw new TypeError(late);
     if (!turns.isDone) yield;
   }
-  const sent = new Map(system.outcomes.envelopes.values.map(({ message }) => [encode(message), message] as const));
-  return [...sent.values()];
+  return [...new Map(system.outcomes.events.flatMap(sentIn).map((sent) => [encode(sent), sent] as const)).values()];
+}
+
+function sentIn(event: NodeEvent<Signature> | null): readonly Envelope<Signature>[] {
+  if (event === null || event.type === "crash") return [];
+  const effects: readonly Effect<Signature>[] = event.effects;
+  return effects.flatMap((effect) =>
+    effect.type === "send" ? [{ from: event.node, to: effect.to, message: effect.message }] : [],
+  );
 }
 
 /** Expands states, one in each step. Those with something new in them, such as a message, are first: few lead to nearly all messages. */
