@@ -20,12 +20,6 @@ type View = ClusterState<Raft, Histories>;
 /** The lengths of the timers, in heartbeats. */
 const TIMERS = { heartbeat: 1, tick: 2, election: 3 } as const;
 
-/**
- * A leader lasts if it leads for longer than two election timers run. A node that is cut off from it may need the first one to
- * learn the term, and deposes it with the second one.
- */
-const LASTING = 2 * TIMERS.election + 1;
-
 export default spec({
   about:
     "Raft in the end: once no more faults happen and messages arrive in time, a leader is elected, lasts, and delivers.",
@@ -48,6 +42,11 @@ export default spec({
       "the timers when the cluster becomes synchronous: each may have run for any time, or all begin again",
       ["any", "equal"],
     ),
+    simultaneous: flag("whether timers that are due together may fire before the messages in flight arrive"),
+    lengths: choice("the election timers: all as long; or each node's a heartbeat longer than that of the one before", [
+      "equal",
+      "rising",
+    ]),
     losses: integer("lost messages per run before that, at most", { min: 0, max: 2, default: 0 }),
     commands: integer("commands that a client broadcasts", { min: 0, max: 2, default: 0 }),
     terms: integer("the highest term to explore", { min: 1, max: 9, default: 5 }),
@@ -61,6 +60,11 @@ export default spec({
       checkQuorum: given.checkQuorum ? { electionTicks: 1 } : null,
     };
     const cut = nodes.flatMap((one, at) => nodes.slice(at + 2).map((other) => [one, other] as const));
+    const electionAt = (at: number): number => TIMERS.election + (given.lengths === "rising" ? at : 0);
+    const timersAt = Object.fromEntries(nodes.map((node, at) => [node, { election: electionAt(at) }]));
+    // A leader lasts if it leads for longer than two election timers run. A node that is cut off from it may need the first one to
+    // learn the term, and deposes it with the second one.
+    const lasting = 2 * electionAt(nodes.length - 1) + 1;
     return cluster<Raft, Histories>({
       nodes: withLinks(raftNodes({ nodes, voters, learners, earlier: disk, ...features }), (_, to) =>
         nodes.includes(to),
@@ -68,17 +72,23 @@ export default spec({
       network: { order: "fifo", loss: given.losses, ...(given.links === "chain" ? { cut } : {}) },
       faults: { crashStop: given.stops, crashRecovery: given.crashes },
       timeouts: { election: given.elections },
-      synchrony: { timers: TIMERS, phases: given.phases },
+      synchrony: { timers: TIMERS, timersAt, phases: given.phases, simultaneous: given.simultaneous },
       fairness: { restart: "weak" },
       clients: broadcasting(commands, nodes),
-      observers: { reign: reignObserver(LASTING) },
+      observers: { reign: reignObserver(lasting) },
       constraint: (s) => s.nodes.map(termOf).every((term) => term <= given.terms),
-      eventually: { settles: ({ history }) => history.reign.heartbeats === LASTING },
+      always: given.simultaneous
+        ? {
+            /** Some node is elected before the highest term begins. */
+            splitsEnd: (s: View) => s.history.reign.term > 0 || s.nodes.map(termOf).every((term) => term < given.terms),
+          }
+        : {},
+      eventually: { settles: ({ history }) => history.reign.heartbeats === lasting },
       ...(commands.length > 0
         ? {
             leadsTo: {
               delivers: [
-                (s: View) => s.history.reign.heartbeats === LASTING && s.nodes.map(leadsWithCommand).includes(true),
+                (s: View) => s.history.reign.heartbeats === lasting && s.nodes.map(leadsWithCommand).includes(true),
                 (s: View) => s.nodes.map(hasDelivered).every((has) => has),
               ],
             },

@@ -1,10 +1,28 @@
-import type { Cluster } from "./cluster.ts";
+import type { Signature } from "@quorate/core";
+import { didYouMean } from "@quorate/core/words";
+import { each, fields, oneOf, yesOrNo } from "../options.ts";
+import type { Check } from "../options.ts";
+import type { Cluster, Synchrony } from "./cluster.ts";
+
+const length: Check = (value, place) => {
+  if (typeof value === "number" && Number.isInteger(value) && value > 0) return;
+  throw new TypeError(`${place} is ${JSON.stringify(value)}, and should be an integer from 1 on`);
+};
+
+export const synchronyFields: Check = fields<Synchrony<Signature>>({
+  timers: each(length),
+  timersAt: each(each(length)),
+  simultaneous: yesOrNo,
+  since: oneOf("sometime", "recovery", "start"),
+  phases: oneOf("any", "equal"),
+});
 
 /** @throws TypeError if the cluster can't become synchronous */
 export function checkSynchrony(options: Cluster["options"]): void {
   const { network = {}, synchrony } = options;
   if (synchrony === undefined) return;
   if (synchrony.timers === undefined) throw new TypeError("synchrony lacks timers, the length of each by its name");
+  checkTimersAt(synchrony);
   // Otherwise messages that change nothing would never be gone, and no timer could fire.
   if (network.order !== "fifo")
     throw new TypeError('synchrony needs links that keep the order: network: { order: "fifo" }');
@@ -12,6 +30,18 @@ export function checkSynchrony(options: Cluster["options"]): void {
   const causes = causesOfFaults(options);
   if (causes.length === 0) return;
   throw new TypeError(`with synchrony.since "start" the network has no faults: leave out ${causes.join(" and ")}`);
+}
+
+/** A misspelt timer would leave a node with the usual length. */
+function checkTimersAt({ timers, timersAt = {} }: Synchrony<Signature>): void {
+  const known = Object.keys(timers).filter((timer) => timers[timer] !== undefined);
+  for (const [node, own = {}] of Object.entries(timersAt)) {
+    const unknown = Object.keys(own).find((timer) => own[timer] !== undefined && !known.includes(timer));
+    if (unknown === undefined) continue;
+    throw new TypeError(
+      `synchrony.timersAt.${node} names ${unknown}, which has no length in synchrony.timers.${didYouMean(unknown, known)} Give its usual length there`,
+    );
+  }
 }
 
 /** The options that give the network faults. Links that are not reliable lose and repeat messages unless both budgets are 0. */

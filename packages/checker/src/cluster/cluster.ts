@@ -8,9 +8,9 @@ import { PROPERTY_CHECKS } from "../properties.ts";
 import type { Properties } from "../properties.ts";
 import { STRENGTHS } from "../liveness/tasks.ts";
 import type { Strength } from "../liveness/tasks.ts";
-import { didYouMean } from "@quorate/core/words";
 import { checkNodes } from "./check-nodes.ts";
-import { checkSynchrony } from "./check-synchrony.ts";
+import { checkNamedNodes } from "./check-named-nodes.ts";
+import { checkSynchrony, synchronyFields } from "./check-synchrony.ts";
 import { checkPrefix } from "./prefix.ts";
 import type { PrefixStep } from "./prefix.ts";
 import { checkSymmetry } from "../symmetry/declaration.ts";
@@ -60,11 +60,18 @@ export interface Network {
 
 /**
  * Partial synchrony, after Dwork, Lynch and Stockmeyer, "Consensus in the Presence of Partial Synchrony" (1988): faults and delays
- * happen up to some moment. From then on messages arrive before the next timer fires, and timers fire in the order of their times.
+ * happen up to some moment. From then on messages arrive before any time passes, and timers fire in the order of their times.
  */
 export interface Synchrony<S extends Signature> {
   /** The lengths of timers, in any unit. A timer without a length does not fire any more. */
   readonly timers: { readonly [T in S["timer"]]?: number };
+  /** Other lengths at single nodes, as in `{ bob: { election: 4 } }`. */
+  readonly timersAt?: { readonly [node: string]: { readonly [T in S["timer"]]?: number } | undefined };
+  /**
+   * Whether timers that are due at the same moment may fire before the messages in flight arrive, as in a split vote. By default those
+   * messages come first.
+   */
+  readonly simultaneous?: boolean;
   /**
    * When it begins. By default at any moment, `"sometime"`. `"recovery"`: only while no node is down that may restart.
    * `"start"`: the cluster is synchronous in the whole run. Its network then has no faults, but nodes may still crash.
@@ -276,11 +283,6 @@ const observer: Check = (value, place) => {
 // oxlint-disable-next-line spread/arguments -- a few fixed words
 const strength = oneOf(...STRENGTHS);
 
-const length: Check = (value, place) => {
-  if (typeof value === "number" && Number.isInteger(value) && value > 0) return;
-  throw new TypeError(`${place} is ${JSON.stringify(value)}, and should be an integer from 1 on`);
-};
-
 const checkOptions = fields<Cluster["options"]>({
   ...PROPERTY_CHECKS,
   nodes: each(fields<ClusterNode<Signature>>({ protocol, config: anything, disks })),
@@ -310,11 +312,7 @@ const checkOptions = fields<Cluster["options"]>({
     heal: strength,
     restart: strength,
   }),
-  synchrony: fields<Synchrony<Signature>>({
-    timers: each(length),
-    since: oneOf("sometime", "recovery", "start"),
-    phases: oneOf("any", "equal"),
-  }),
+  synchrony: synchronyFields,
   clients: each(fields<Client<Signature>>({ to: list, requests: list })),
   observers: each(observer),
   nodeSteps: each(func),
@@ -337,39 +335,11 @@ export function cluster<
   checkOptions(options, "cluster(...)");
   const untyped = options as unknown as Cluster["options"];
   checkNodes(untyped);
-  checkLinks(untyped);
+  checkNamedNodes(untyped);
   checkPrefix(untyped, liarsOf(untyped).length > 0);
   checkSynchrony(untyped);
   checkValencyOfCluster(untyped);
   return { kind: "cluster", options: untyped };
-}
-
-/** @throws TypeError if cut links are not between nodes */
-function checkLinks(options: Cluster["options"]): void {
-  const { nodes, network = {}, faults = {} } = options;
-  const names = Object.keys(nodes);
-  for (const option of ["byzantine", "mayCrash"] as const) {
-    const unknown = faults[option]?.find((name) => !names.includes(name));
-    if (unknown === undefined) continue;
-    const near = didYouMean(String(unknown), names);
-    throw new TypeError(`faults.${option} names ${unknown}, which is not a node.${near} There are ${names.join(", ")}`);
-  }
-  const { mayCrash = [], crashStop, crashRecovery } = faults;
-  if (mayCrash.length > 0 && crashStop === undefined && crashRecovery === undefined) {
-    throw new TypeError("faults.mayCrash only says which nodes crash: crashStop or crashRecovery says how often");
-  }
-  for (const pair of network.cut ?? []) {
-    const fault = faultOfPair(pair, names);
-    if (fault !== null) throw new TypeError(`network.cut has ${fault} There are ${names.join(", ")}`);
-  }
-}
-
-/** The fault in a pair of nodes, as a sentence's end; null if there is none. */
-function faultOfPair(pair: readonly string[], names: readonly string[]): string | null {
-  if (!Array.isArray(pair) || pair.length !== 2) return "an item that is not a pair of nodes.";
-  const unknown = pair.find((name) => !names.includes(name));
-  if (unknown !== undefined) return `${unknown}, which is not a node.${didYouMean(String(unknown), names)}`;
-  return pair[0] === pair[1] ? `a pair of ${pair[0]} and itself.` : null;
 }
 
 /** The network's options, with defaults: reliable links without order. */

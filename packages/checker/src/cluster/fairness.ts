@@ -25,12 +25,14 @@ function isOwable(event: string, defaults: Required<Fairness>): event is keyof F
  *
  * @param takesTime see `SynchronousPhase.takesTime`
  * @param due see `SynchronousPhase.dueTimeouts`
+ * @param isOptional see `SynchronousPhase.isOptional`
  */
 export function clusterTasks(
   options: Cluster["options"],
   actions: ClusterActions,
   takesTime: () => boolean = () => false,
   due: DueTimeouts | null = null,
+  isOptional: () => boolean = () => false,
 ): TaskTable {
   const { fairness = {} } = options;
   const defaults = { ...DEFAULTS, deliver: deliveryOf(options) };
@@ -45,5 +47,5 @@ export function clusterTasks(
   };
   const hasRaces = fairness.timeout === "strong" && options.synchrony !== undefined;
   // If timers need not fire, time need not pass.
-  return new TaskTable(find, () => fairness.timeout !== "none" && takesTime(), hasRaces ? due : null);
+  return new TaskTable(find, () => fairness.timeout !== "none" && takesTime(), hasRaces ? due : null, isOptional);
 }

@@ -94,8 +94,10 @@ function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] 
     persistence: "synchronous",
     network: { ...network, consumes: false },
   };
-  const isInStep = synchrony === undefined || synchrony.phases === "equal";
-  const simplest = isInStep ? simple : { ...simple, synchrony: { ...synchrony, phases: "equal" as const } };
+  const isInStep = synchrony === undefined || (synchrony.phases === "equal" && synchrony.simultaneous !== true);
+  const simplest: Cluster["options"] = isInStep
+    ? simple
+    : { ...simple, synchrony: { ...synchrony, phases: "equal", simultaneous: false } };
   return [
     ...(isInStep ? [] : [simplest]),
     ...(persistence === "synchronous" && network?.consumes !== true ? [] : [simple]),

@@ -28,6 +28,8 @@ export interface Timeout {
   readonly happening: number;
   readonly action: number;
   readonly detail: number;
+  /** Whether it has to fire at that moment at the latest. */
+  readonly isCertain: boolean;
 }
 
 const ACTIVE = 0;

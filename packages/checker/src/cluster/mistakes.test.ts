@@ -80,6 +80,19 @@ describe("timeouts by name", () => {
     );
   });
 
+  test.each([
+    [{ aa: { tick: 2 } }, "synchrony.timersAt names aa, which is not a node."],
+    [
+      { alpha: { tikc: 2 } },
+      "synchrony.timersAt.alpha names tikc, which has no length in synchrony.timers. Did you mean tick?",
+    ],
+    [{ alpha: { tick: 0 } }, "synchrony.timersAt.alpha.tick is 0, and should be an integer from 1 on"],
+    [{ alpha: 2 }, "synchrony.timersAt.alpha is 2, and should be a record"],
+  ])("for a node's own lengths %j", (timersAt, message) => {
+    const synchrony = { timers: { tick: 1 }, timersAt };
+    expect(() => cluster(cast({ nodes, network: { order: "fifo" }, synchrony }))).toThrow(message);
+  });
+
   test.each([{ tick: 1, tock: 1 }, { tick: 0, election: 1 }, { tock: 0 }])(
     "are fine if they leave out no timer: %j",
     async (timeouts) => {

@@ -1,4 +1,4 @@
-/** The transitions of a cluster that has become synchronous: messages arrive before timers fire, and shorter timers fire first. */
+/** The transitions of a cluster that has become synchronous: messages arrive before time passes, and shorter timers fire first. */
 
 import { IdMap } from "../engine/id-map.ts";
 import { NO_NOTES } from "../engine/notes.ts";
@@ -52,6 +52,8 @@ export class SynchronousPhase {
   #takesTime = false;
   /** The conditions at the moment of the event that is being emitted. */
   #moment = 0;
+  /** The timeout that is being emitted, if it comes while the cluster is busy. */
+  #simultaneous: Timeout | null = null;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -73,8 +75,15 @@ export class SynchronousPhase {
   get dueTimeouts(): readonly Timeout[] {
     const { from, layout } = this.#parts;
     const conditions = from.words[from.at + layout.conditionsAt] as number;
+    // The others were due when time last passed, and that transition has recorded it.
+    if (this.#simultaneous?.isCertain === true) return [this.#simultaneous];
     if (!this.isOn(conditions) || this.#isBusy()) return [];
     return this.#timeoutsIn(conditions).filter(({ moment }) => moment === this.#moment);
+  }
+
+  /** While a successor is emitted: whether it is the timeout of a timer that may be due only later, and so need not fire while no time passes. */
+  get isOptional(): boolean {
+    return this.#simultaneous?.isCertain === false;
   }
 
   /** Emits the transition by which it begins. */
@@ -132,7 +141,8 @@ export class SynchronousPhase {
     this.#takesTime = false;
     this.#deliveries(sink, conditions);
     this.#nodeOptions(sink, conditions, moments);
-    if (!isBusy) this.#nextTimeouts(sink, conditions);
+    if (isBusy) this.#simultaneousTimeouts(sink, conditions);
+    else this.#nextTimeouts(sink, conditions);
     this.#takesTime = false;
     this.#requests(sink, moments);
     if (!forgeries.arePossible) return;
@@ -193,7 +203,7 @@ export class SynchronousPhase {
     }
   }
 
-  /** Whether messages are in flight, or writes on their way to a disk. No timer fires before them. */
+  /** Whether messages are in flight, or writes on their way to a disk. No time passes before them. */
   #isBusy(): boolean {
     const { from, layout, outcomes, links, writesLater } = this.#parts;
     if (links.hasMessages(from.words, from.at + layout.linksAt)) return true;
@@ -207,29 +217,46 @@ export class SynchronousPhase {
 
   /** Emits the timeouts that may come next, unless they and all later ones change only the clocks. */
   timeouts(sink: Sink, conditions: number): void {
-    if (!this.#idleTimers.areIdle(conditions) && !this.#isBusy()) this.#nextTimeouts(sink, conditions);
+    if (this.#isBusy()) this.#simultaneousTimeouts(sink, conditions);
+    else if (!this.#idleTimers.areIdle(conditions)) this.#nextTimeouts(sink, conditions);
   }
 
   /** Call it only if the cluster is not busy. */
   #nextTimeouts(sink: Sink, conditions: number): void {
-    const { from, outcomes, writer, clocks } = this.#parts;
     // Timers have a length, so time passes in a run in which they fire again and again.
     this.#takesTime = true;
-    for (const { moment, node, happening, action, detail } of this.#timeoutsIn(conditions)) {
-      const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
-      this.#moment = moment;
-      writer.emit(sink, node, ~happening, outcome, NONE, clocks.after(moment, outcome), NONE, 0, action, detail);
+    for (const timeout of this.#timeoutsIn(conditions)) this.#fire(sink, timeout);
+  }
+
+  /** The timeouts that need no time to pass, if the spec lets them come while the cluster is busy. */
+  #simultaneousTimeouts(sink: Sink, conditions: number): void {
+    if (!this.#parts.clocks.areSimultaneous) return;
+    this.#takesTime = false;
+    try {
+      for (const timeout of this.#timeoutsIn(conditions)) {
+        this.#simultaneous = timeout;
+        if (timeout.moment === conditions) this.#fire(sink, timeout);
+      }
+    } finally {
+      this.#simultaneous = null;
     }
+  }
+
+  #fire(sink: Sink, { moment, node, happening, action, detail }: Timeout): void {
+    const { from, outcomes, writer, clocks } = this.#parts;
+    const outcome = outcomes.happen(node, from.words[from.at + node] as number, happening);
+    this.#moment = moment;
+    writer.emit(sink, node, ~happening, outcome, NONE, clocks.after(moment, outcome), NONE, 0, action, detail);
   }
 
   #timeoutsIn(conditions: number): readonly Timeout[] {
     const { outcomes, actions, clocks } = this.#parts;
     return (this.#timeouts[conditions] ??= clocks.momentsOfTimers(conditions).flatMap((moment) =>
-      clocks.due(moment).map(({ node: name, timer }): Timeout => {
+      clocks.due(moment).map(({ node: name, timer, isCertain }): Timeout => {
         const node = outcomes.nodeIndex(name);
         const happening = outcomes.happenings.intern({ type: "timeout", timer });
         const action = actions.named(`timeout ${timer}`);
-        return { moment, node, happening, action, detail: actions.detailOf(happening, node) };
+        return { moment, node, happening, action, detail: actions.detailOf(happening, node), isCertain };
       }),
     ));
   }

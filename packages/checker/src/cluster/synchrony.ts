@@ -16,6 +16,8 @@ import type { Outcomes } from "./outcomes.ts";
 interface DueTimer {
   readonly node: string;
   readonly timer: string;
+  /** False for one that was running when the cluster became synchronous, and may as well fire later. */
+  readonly isCertain: boolean;
 }
 
 /** What an event does to the timers of its node: whether none keeps running, and then which are set or cleared, in order. */
@@ -29,7 +31,8 @@ interface TimerChange {
 const NO_CHANGE = 2 ** 30 - 2;
 
 export class Clocks {
-  readonly #lengths: { readonly [timer: string]: number | undefined };
+  readonly #lengths: Synchrony<Signature>["timers"];
+  readonly #lengthsAt: NonNullable<Synchrony<Signature>["timersAt"]>;
   /**
    * The greatest common divisor of all lengths, in steps of which time passes. Shorter steps would be further states, and no further
    * order of events: lengths in milliseconds would make a search endless.
@@ -39,6 +42,7 @@ export class Clocks {
    */
   readonly #unit: number;
   readonly since: NonNullable<Synchrony<Signature>["since"]>;
+  readonly areSimultaneous: boolean;
   readonly #phases: NonNullable<Synchrony<Signature>["phases"]>;
   readonly #conditions: ConditionsTable;
   readonly #outcomes: Outcomes;
@@ -55,15 +59,19 @@ export class Clocks {
 
   /** @param isStrong whether timers are strongly fair */
   constructor(
-    { timers, since = "sometime", phases = "any" }: Synchrony<Signature>,
+    { timers, timersAt = {}, simultaneous = false, since = "sometime", phases = "any" }: Synchrony<Signature>,
     conditions: ConditionsTable,
     outcomes: Outcomes,
     isStrong: boolean,
   ) {
     this.#lengths = timers;
-    const lengths = Object.values<number | undefined>(timers).flatMap((length) => length ?? []);
+    this.#lengthsAt = timersAt;
+    const lengths = [timers, ...Object.values(timersAt)].flatMap((own = {}) =>
+      Object.values(own).flatMap((length) => length ?? []),
+    );
     this.#unit = (lengths.length === 0 ? 1 : lengths.reduce(commonDivisor)) / (isStrong ? 2 : 1);
     this.since = since;
+    this.areSimultaneous = simultaneous;
     this.#phases = phases;
     this.#conditions = conditions;
     this.#outcomes = outcomes;
@@ -87,7 +95,7 @@ export class Clocks {
     const isStart = this.since === "start";
     const timeLeft = nodes.map(([name, local]) => {
       const lengths = (local.status === "up" ? local.timers : []).flatMap((timer) => {
-        const length = this.#lengths[timer];
+        const length = this.#lengthOf(name, timer);
         return length === undefined ? [] : [[timer, this.#phases === "equal" ? length : { atMost: length }] as const];
       });
       return [name, Object.fromEntries(lengths)] as const;
@@ -145,9 +153,10 @@ export class Clocks {
   /** The timers that may fire at one of these moments. */
   due(conditions: number): readonly DueTimer[] {
     return Object.entries(this.#timeLeft(conditions) ?? {}).flatMap(([node, timers]) =>
-      Object.entries(timers).flatMap(([timer, left]) =>
-        typeof left === "object" || left === 0 ? [{ node, timer }] : [],
-      ),
+      Object.entries(timers).flatMap(([timer, left]) => {
+        const isCertain = (typeof left === "object" ? left.atMost : left) === 0;
+        return isCertain || typeof left === "object" ? [{ node, timer, isCertain }] : [];
+      }),
     );
   }
 
@@ -190,7 +199,7 @@ export class Clocks {
     const { node, clearsAll, steps } = change;
     const before = timeLeft[node];
     const timers = steps.reduce<TimeLeft[string]>(
-      (so, { type, timer }) => (type === "setTimer" ? this.#set(so, timer) : without(so, timer)),
+      (so, { type, timer }) => (type === "setTimer" ? this.#set(so, node, timer) : without(so, timer)),
       clearsAll ? {} : (before ?? {}),
     );
     // Most events leave the timers as they are, and to compare one node's is faster than to hash those of all.
@@ -199,9 +208,13 @@ export class Clocks {
   }
 
   /** A timer without a length never fires. */
-  #set(timers: TimeLeft[string], timer: string): TimeLeft[string] {
-    const length = this.#lengths[timer];
+  #set(timers: TimeLeft[string], node: string, timer: string): TimeLeft[string] {
+    const length = this.#lengthOf(node, timer);
     return length === undefined ? timers : { ...timers, [timer]: length };
+  }
+
+  #lengthOf(node: string, timer: string): number | undefined {
+    return this.#lengthsAt[node]?.[timer] ?? this.#lengths[timer];
   }
 }
 

@@ -193,6 +193,7 @@ export class ClusterSystem implements System, ClusterLayout {
       this.#actions,
       () => this.#synchronous?.takesTime === true,
       () => this.#synchronous?.dueTimeouts ?? [],
+      () => this.#synchronous?.isOptional === true,
     );
     this.constraint = predicates.constraint;
     const refined = new RefinedParts(predicates.refines, { from, layout: this, outcomes, histories });

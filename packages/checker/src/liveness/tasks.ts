@@ -28,6 +28,7 @@ export class TaskTable implements Tasks {
   readonly #find: (action: number, detail: number) => NamedTask;
   readonly #takesTime: () => boolean;
   readonly #due: DueTimeouts | null;
+  readonly #isOptional: () => boolean;
   readonly #known = new PairMap();
   readonly #numbers = new Map<string, number>();
   /** By task. The first number is NO_TASK. */
@@ -37,18 +38,22 @@ export class TaskTable implements Tasks {
   /**
    * @param takesTime whether time passes in the transition that is being emitted
    * @param due null unless timers have lengths and are strongly fair
+   * @param isOptional whether that transition need not happen, though others of its action have to
    */
   constructor(
     find: (action: number, detail: number) => NamedTask,
     takesTime: () => boolean = () => false,
     due: DueTimeouts | null = null,
+    isOptional: () => boolean = () => false,
   ) {
     this.#find = find;
     this.#takesTime = takesTime;
     this.#due = due;
+    this.#isOptional = isOptional;
   }
 
   taskOf(action: number, detail: number): number {
+    if (this.#isOptional()) return NO_TASK;
     const known = this.#known.get(action, detail);
     if (known !== ABSENT) return known;
     const { name, strength } = this.#find(action, detail);

@@ -26,6 +26,9 @@ interface Nodes {
   readonly scripts: Scripts;
   /** The number of ticks in a length of 1. */
   readonly ticks: number;
+  /** The length of cyn's timer `short`. */
+  readonly shortOfCyn: number;
+  readonly simultaneous: boolean;
 }
 
 interface Faults {
@@ -39,7 +42,7 @@ const inFlight = (state: State) => state.bob.inbox.length + state.cyn.inbox.leng
 
 /** The state after a change, and after a node has followed its script for an event. */
 function after(
-  { scripts, ticks }: Nodes,
+  { scripts, ticks, shortOfCyn }: Nodes,
   state: State,
   name: Name,
   event: string,
@@ -49,8 +52,9 @@ function after(
   change(next);
   if (!next[name].isUp) return next;
   if (name === "bob" && event === "alarm") next.hasFired = true;
+  const lengths = name === "cyn" ? { ...LENGTHS, short: shortOfCyn } : LENGTHS;
   for (const effect of scripts[name]?.[event] ?? []) {
-    if (effect.type === "setTimer") next[name].timers[effect.timer] = ticks * (LENGTHS[effect.timer] ?? 0);
+    if (effect.type === "setTimer") next[name].timers[effect.timer] = ticks * (lengths[effect.timer] ?? 0);
     if (effect.type === "clearTimer") delete next[name].timers[effect.timer];
     if (effect.type === "send") next[effect.to as string as Name].inbox.push(effect.message.type);
   }
@@ -64,14 +68,14 @@ function withTimer(state: State, name: Name, timer: string, left: number): State
 const timersOf = (state: State) =>
   NODES.flatMap((name) => Object.entries(state[name].timers).map(([timer, left]) => ({ name, timer, left })));
 
-/** While no message is in flight, a timer that is due fires; if none is, the clock ticks. */
+/** While no message is in flight, a timer that is due fires; if none is, the clock ticks. Simultaneous timers fire at other times too. */
 function clockOf(nodes: Nodes, { isStrong }: Faults, state: State): NaiveTransition<State>[] {
-  if (inFlight(state) > 0) return [];
   const due = timersOf(state).filter(({ left }) => left === 0);
   const fired = due.map(({ name, timer }) => ({
     state: after(nodes, state, name, timer, (next) => delete next[name].timers[timer]),
     task: { name: `${name} ${timer}`, isStrong },
   }));
+  if (inFlight(state) > 0) return nodes.simultaneous ? fired.map((next) => ({ action: "timeout", ...next })) : [];
   const ticked = timersOf(state).reduce((next, { name, timer, left }) => withTimer(next, name, timer, left - 1), state);
   return (due.length > 0 ? fired : [{ state: ticked }]).map((next) => ({ action: "clock", ...next, takesTime: true }));
 }
@@ -137,6 +141,8 @@ const cases = fc.record({
   cyn: script(["short", "long"], "bob"),
   fault: fc.constantFrom<readonly Name[] | "liar">([], ["bob"], ["cyn"], NODES, "liar", "liar"),
   mustRestart: fc.boolean(),
+  shortOfCyn: fc.constantFrom(1, 1, 2),
+  simultaneous: fc.boolean(),
 });
 
 test.each(["weak", "strong"] as const)(
@@ -144,12 +150,12 @@ test.each(["weak", "strong"] as const)(
   async (timeout) => {
     const isStrong = timeout === "strong";
     const verdicts: boolean[] = [];
-    const property = fc.property(cases, async ({ bob, cyn, fault, mustRestart }) => {
+    const property = fc.property(cases, async ({ bob, cyn, fault, mustRestart, shortOfCyn, simultaneous }) => {
       const isLiar = fault === "liar";
       const mayCrash = isLiar ? [] : fault;
       const scripts: Scripts = { bob, cyn, ...(isLiar ? { ada: { start: [send("bob", "m")] } } : {}) };
       const subject = scriptedCluster(scripts, {
-        synchrony: { timers: LENGTHS, since: "start" },
+        synchrony: { timers: LENGTHS, timersAt: { cyn: { short: shortOfCyn } }, simultaneous, since: "start" },
         timeouts: "unlimited",
         faults: isLiar ? { byzantine: ["ada"] } : mayCrash.length > 0 ? { crashRecovery: "unlimited", mayCrash } : {},
         fairness: { timeout, restart: mustRestart ? "weak" : "none" },
@@ -161,7 +167,10 @@ test.each(["weak", "strong"] as const)(
       }));
       const [expected] =
         naiveRuns(
-          ticking({ scripts, ticks: isStrong ? 2 : 1 }, { mayCrash, mustRestart, isStrong, forged }),
+          ticking(
+            { scripts, ticks: isStrong ? 2 : 1, shortOfCyn, simultaneous },
+            { mayCrash, mustRestart, isStrong, forged },
+          ),
           STATES_MAX,
         ) ?? [];
       if (expected === undefined) return;

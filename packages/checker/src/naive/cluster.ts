@@ -101,13 +101,16 @@ export function naiveCluster(
 
   const isByzantine = (id: string): boolean => options.faults?.byzantine?.includes(id) === true;
 
-  const declared: { readonly [timer: string]: number | undefined } = options.synchrony?.timers ?? {};
+  const { timers: usual = {}, timersAt = {}, simultaneous = false } = options.synchrony ?? {};
   /** With strongly fair timers, each length has twice as many steps. */
   const scale = options.fairness?.timeout === "strong" ? 2 : 1;
-  const lengths = Object.fromEntries(
-    Object.entries(declared).map(([timer, length]) => [timer, length && scale * length]),
+  const lengthOf = (id: string, timer: string): number | undefined => {
+    const length = timersAt[id]?.[timer] ?? usual[timer];
+    return length && scale * length;
+  };
+  const known = [usual, ...Object.values(timersAt)].flatMap((own = {}) =>
+    Object.values(own).flatMap((length) => length ?? []),
   );
-  const known = Object.values(declared).flatMap((length) => length ?? []);
   /** Time passes in steps of the largest number that divides all lengths. */
   let unit = smallest(known);
   while (known.some((length) => length % unit !== 0)) unit--;
@@ -208,7 +211,7 @@ export function naiveCluster(
     // A record that begins with a spread and then gets further fields can be very slow in V8.
     const event = Object.assign({}, what, { node: nodeId(id), effects: released, state: now.memory, disk: now.disk });
     const timeLeft =
-      state.timeLeft === null ? null : { ...state.timeLeft, [id]: timed(state.timeLeft[id] ?? {}, released, what) };
+      state.timeLeft === null ? null : { ...state.timeLeft, [id]: timed(id, state.timeLeft[id] ?? {}, released, what) };
     return observed(sent({ ...state, timeLeft, nodes: { ...state.nodes, [id]: now } }, id, released), event);
   };
 
@@ -309,12 +312,17 @@ export function naiveCluster(
       }));
 
   /** The time left on a node's timers after an event. */
-  const timed = (before: TimeLeft[string], effects: readonly Effect<Signature>[], what: What): TimeLeft[string] => {
+  const timed = (
+    id: string,
+    before: TimeLeft[string],
+    effects: readonly Effect<Signature>[],
+    what: What,
+  ): TimeLeft[string] => {
     const timers = new Map(Object.entries(what.type === "start" ? {} : before));
     if (what.type === "input" && what.input.type === "timeout") timers.delete(what.input.timer);
     for (const effect of effects) {
       if (effect.type === "clearTimer") timers.delete(effect.timer);
-      const length = effect.type === "setTimer" ? lengths[effect.timer] : undefined;
+      const length = effect.type === "setTimer" ? lengthOf(id, effect.timer) : undefined;
       if (effect.type === "setTimer" && length !== undefined) timers.set(effect.timer, length);
     }
     return Object.fromEntries(timers);
@@ -330,12 +338,12 @@ export function naiveCluster(
       return now.status === "up" ? now.timers : [];
     };
     const isFresh = options.synchrony.phases === "equal";
-    const leftOn = (timer: string): TimeLeft[string] => {
-      const length = lengths[timer];
+    const leftOn = (id: string, timer: string): TimeLeft[string] => {
+      const length = lengthOf(id, timer);
       return length === undefined ? {} : { [timer]: isFresh ? length : { atMost: length } };
     };
     const timeLeft = Object.fromEntries(
-      ids.map((id) => [id, Object.fromEntries(running(id).map(leftOn).flatMap(Object.entries))]),
+      ids.map((id) => [id, Object.fromEntries(running(id).flatMap((timer) => Object.entries(leftOn(id, timer))))]),
     );
     const left =
       since === "start" ? state.left : Object.fromEntries(Object.keys(state.left).map((budget) => [budget, 0]));
@@ -384,20 +392,21 @@ export function naiveCluster(
     const mustGoOn = owed("timeout", "") !== undefined;
     const awaitsTimer = mustGoOn && !isBusy && hasTimers(state);
     const timeoutsAt = (then: State): readonly NaiveTransition<State>[] =>
-      Object.entries(isBusy ? {} : (then.timeLeft ?? {})).flatMap(([id, timers]) => {
+      Object.entries(isBusy && !simultaneous ? {} : (then.timeLeft ?? {})).flatMap(([id, timers]) => {
         const now = local(then, id);
         if (now.status !== "up") return [];
         return Object.entries(timers)
           .filter(([, left]) => left === 0 || typeof left === "object")
-          .map(([timer]) => ({
+          .map(([timer, left]) => ({
             action: `timeout ${timer}`,
             state: fired(then, id, now, timer),
-            task: owed("timeout", `${id} ${timer}`),
-            takesTime: mustGoOn,
+            // While no time passes, a timer need not fire if it may have some left.
+            task: isBusy && typeof left === "object" && left.atMost > 0 ? undefined : owed("timeout", `${id} ${timer}`),
+            takesTime: mustGoOn && !isBusy,
           }));
       });
     const at = (then: State, events: readonly NaiveTransition<State>[]): readonly NaiveTransition<State>[] => {
-      if (options.fairness?.timeout !== "strong") return events;
+      if (options.fairness?.timeout !== "strong" || isBusy) return events;
       const due = timeoutsAt(then).flatMap(({ task }) => task?.name ?? []);
       return events.map((event) => ({ ...event, due }));
     };
@@ -446,7 +455,7 @@ export function naiveCluster(
     for (const then of ahead.values()) {
       if (changes(state, { ...then, timeLeft: state.timeLeft })) return false;
       for (const { action, state: next } of inTime(then)) {
-        if (action.startsWith("timeout")) ahead.set(encode(next), next);
+        if (action.startsWith("timeout") && then.network.length === 0) ahead.set(encode(next), next);
         else if (!/^(crash|stop|forge)/.test(action) && changes(then, next)) return false;
       }
     }

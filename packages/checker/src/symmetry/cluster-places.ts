@@ -49,7 +49,7 @@ export class ClusterPlaces implements Places {
       for (const list of interchangeable) assertOneKind(kind, names, list);
     }
     this.permutations = new Permutations(interchangeable, (names) => {
-      const lengths = synchrony?.timers ?? {};
+      const lengths = [synchrony?.timers ?? {}, synchrony?.timersAt ?? {}];
       const keepsFaults =
         keepsNodes(mayCrash, names) && keepsNodes(byzantine, names) && keepsCut(network?.cut ?? [], names);
       const keepsTimers = isEqual(renamed(lengths, names), lengths) && keepsBudgets(timeouts, names);

@@ -109,6 +109,20 @@ test("names of timers with other lengths keep their places", async () => {
 });
 
 test.each([
+  { timersAt: { ada: { beat: 2 } }, on: [] },
+  { timersAt: { ada: { beat: 2 }, bob: { beat: 2 } }, on: ["symmetry"] },
+])("nodes are exchanged only if their timers have the same lengths: $timersAt", async ({ timersAt, on }) => {
+  const beating = node(() => ({}), [set("beat")]);
+  const subject = cluster({
+    nodes: { ada: beating, bob: beating },
+    network: { order: "fifo" },
+    synchrony: { timers: { beat: 1 }, timersAt },
+    symmetry: asked.symmetry,
+  });
+  expect((await run(subject, { reduce: "symmetry" })).reduction?.on).toEqual(on);
+});
+
+test.each([
   { reduce: "symmetry", alarm: 3, others: {} },
   { reduce: "all", alarm: 40, others: { x: counter(9), y: counter(9), z: counter(9) } },
 ] as const)(

@@ -138,6 +138,8 @@ type ClusterTable = {
   readonly persistence: Persistence;
   readonly synchrony: {
     readonly timers: { readonly fast?: number; readonly slow?: number };
+    readonly timersAt?: { readonly [node: string]: { readonly fast: number } };
+    readonly simultaneous?: boolean;
     readonly since: "sometime" | "recovery" | "start";
     readonly phases: "any" | "equal";
   } | null;
@@ -196,6 +198,7 @@ function clusterOf(table: ClusterTable, network: Network, isSymmetric: boolean):
   const { constraint, timeouts, persistence, deadlock, synchrony } = table;
   const hasFaults = network.loss !== 0 || network.duplication !== 0 || (table.faults.partitions ?? 0) !== 0;
   const since = synchrony?.since === "start" && hasFaults ? "sometime" : (synchrony?.since ?? "sometime");
+  const timersAt = isSymmetric || synchrony?.timers.fast === undefined ? {} : (synchrony.timersAt ?? {});
   const faults = table.isByzantine && !isSymmetric ? { ...table.faults, byzantine: ["n10"] } : table.faults;
   return cluster<S, Histories>({
     nodes: Object.fromEntries(nodes),
@@ -208,7 +211,7 @@ function clusterOf(table: ClusterTable, network: Network, isSymmetric: boolean):
     timeouts,
     persistence,
     deadlock,
-    ...(synchrony === null || network.order === "none" ? {} : { synchrony: { ...synchrony, since } }),
+    ...(synchrony === null || network.order === "none" ? {} : { synchrony: { ...synchrony, timersAt, since } }),
     ...(isSymmetric ? { symmetry: { interchangeable: [peers] } } : {}),
     clients: named("client", table.requests, (requests): Client<S> => ({
       to: isSymmetric ? peers : peers.slice(0, 2),
@@ -278,6 +281,8 @@ export function randomCluster(
       synchrony: fc.option(
         fc.record({
           timers: fc.record({ fast: fc.constantFrom(1, 2), slow: fc.constantFrom(2, 3) }, { requiredKeys: [] }),
+          timersAt: fc.constantFrom({}, { n10: { fast: 3 } }, { n2: { fast: 1 } }),
+          simultaneous: fc.boolean(),
           since: fc.constantFrom("sometime", "recovery", "start"),
           phases: fc.constantFrom("any", "equal"),
         }),
