@@ -20,6 +20,9 @@ import type { Table } from "../engine/table.ts";
 import { WordsCache } from "../engine/words-cache.ts";
 import { SpecError } from "../values/purity.ts";
 
+/** For each state, the properties may be evaluated with so many different sets of nodes down. */
+const SETS_MAX = 1_024;
+
 export class Restarts {
   /** Whether a state that was left out matters: it breaks a property, or an observer's history depends on when a node restarts. */
   isRefuted = false;
@@ -30,6 +33,8 @@ export class Restarts {
   readonly #restart: number;
   /** The number of nodes that can be down at once. */
   readonly #downMax: number;
+  /** See `triedNodes`. */
+  readonly #tried: readonly number[];
   /** By node and local state: the outcome of the restart that leads there from a crash and leaves no other trace; or zero. */
   readonly #restarts = new IdMap();
   /** The restarts that are known of all twins. */
@@ -57,8 +62,8 @@ export class Restarts {
     this.#nodes = system.nodeNames.length;
     this.#nowhere = { words: new Int32Array(system.slots).fill(ABSENT), at: 0, length: system.slots };
     this.#restart = system.outcomes.happenings.intern({ type: "start", isFirst: false });
-    const { crashRecovery = 0 } = system.options.faults ?? {};
-    this.#downMax = crashRecovery === "unlimited" ? this.#nodes : crashRecovery;
+    this.#downMax = downMaxOf(system);
+    this.#tried = triedNodes(system);
   }
 
   /** Begins a search. @param always the properties to evaluate in the states that are left out */
@@ -169,13 +174,14 @@ export class Restarts {
 
   #bringDown(first: number, left: number): void {
     const { outcomes } = this.#system;
-    for (let node = first; node < this.#nodes; node++) {
+    for (let at = first; at < this.#tried.length; at++) {
+      const node = this.#tried[at] as number;
       const local = this.#words[node] as number;
       const restart = this.#restartTo(node, local);
       if (restart === 0) continue;
       this.#words[node] = Math.floor((outcomes.before[restart] as number) / this.#nodes);
       this.#evaluate(restart);
-      if (left > 1) this.#bringDown(node + 1, left - 1);
+      if (left > 1) this.#bringDown(at + 1, left - 1);
       this.#words[node] = local;
     }
   }
@@ -237,13 +243,40 @@ export class Restarts {
   }
 }
 
+function downMaxOf({ options, nodeNames }: ClusterSystem): number {
+  const { crashRecovery = 0 } = options.faults ?? {};
+  return crashRecovery === "unlimited" ? nodeNames.length : crashRecovery;
+}
+
+/** Whether there are too many ways in which some of so many nodes can be down. */
+function areTooMany(system: ClusterSystem, nodes: number): boolean {
+  let sets = 0;
+  for (let size = 1, ofSize = 1; size <= Math.min(nodes, downMaxOf(system)); size++) {
+    ofSize = (ofSize * (nodes - size + 1)) / size;
+    sets += ofSize;
+  }
+  return sets > SETS_MAX;
+}
+
+/**
+ * The nodes that are down in the states that are looked at. Those that may crash would be enough. But a property that fails without one of the
+ * others switches the reduction off, and the counts in users' manifests follow from that.
+ */
+function triedNodes(system: ClusterSystem): readonly number[] {
+  const all = [...system.nodeNames.keys()];
+  if (!areTooMany(system, all.length)) return all;
+  return all.filter((node) => system.conditions.crashLine("crashRecovery", node).budget !== 0);
+}
+
 /** Why nodes that have crashed can't restart at once; empty if no node restarts, and null if they can. */
-export function reasonAgainstRestarts({ options, step, constraint, deadlock }: ClusterSystem): string | null {
+export function reasonAgainstRestarts(system: ClusterSystem): string | null {
+  const { options, step, constraint, deadlock } = system;
   const { crashRecovery = 0 } = options.faults ?? {};
   if (crashRecovery === 0) return "";
   if (constraint !== null) return "the constraint may exclude a state in which a node is down";
   const [claim] = step;
   if (claim !== undefined) return `${claim.name} is about whole transitions`;
+  if (areTooMany(system, triedNodes(system).length)) return "too many nodes can be down at once";
   // A state may have no successor only because no crash is left.
   return deadlock === "forbidden" ? "deadlocks are forbidden" : null;
 }
