@@ -12,17 +12,17 @@ import { isMemoryFull } from "./free-memory.ts";
 import { fullHeapSentence, isHeapFull } from "./heap.ts";
 import { DiskError, withDisk } from "./disk/disk-errors.ts";
 import { DiskSearch } from "./disk/disk-search.ts";
-import type { DiskPlace } from "./disk/disk-search.ts";
 import { keepEngineWarm } from "./keep-engine-warm.ts";
 import { judgeAgain } from "./kept-messages.ts";
 import { RecordedSystem } from "./liveness/recorded-system.ts";
 import { resultsOfRuns, unknownRuns } from "./liveness/results.ts";
+import { oddOptionsOf } from "./odd-options.ts";
 import type { Model } from "./model/model.ts";
 import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
-import type { CheckpointPlace } from "./checkpoint/checkpoints.ts";
-import { Reduction } from "./reductions/reduction.ts";
+import { LateGuess, Reduction } from "./reductions/reduction.ts";
 import { unreadIn } from "./reductions/unread-histories.ts";
 import { CALL_MILLISECONDS_MAX, latenessOf, runUntilStopped } from "./call-timeout.ts";
+import type { RunLimits } from "./run-limits.ts";
 import { resultOf } from "./run-result.ts";
 import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
 import { pileIn } from "./report/pile.ts";
@@ -43,38 +43,8 @@ import type { Share } from "./workers/share.ts";
 
 export { isComplete } from "./run-result.ts";
 export type { Progress, PropertyResult, RunResult } from "./run-result.ts";
-import { oddOptionsOf } from "./odd-options.ts";
 export { SubjectError };
-
-export interface RunLimits extends Limits {
-  readonly millisecondsMax?: number;
-  /** Not a limit: where the search is saved from time to time, and when a limit ends it. If the file exists, it goes on from there. */
-  readonly checkpoint?: CheckpointPlace;
-  /** Not a limit: where the search goes on when its memory is full. */
-  readonly disk?: DiskPlace;
-  /**
-   * Not a limit: the seed of the states' fingerprints, by default 0. Two states with equal fingerprints under one seed almost
-   * certainly differ under another, so if runs with several seeds find the same counts, none has lost a state.
-   */
-  readonly seed?: number;
-  /**
-   * Not a limit: whether to explore a smaller state space with the same verdicts, see src/reductions. Counts are then its own.
-   * `"symmetry"`: only by the symmetry that is declared, with the counts of the full space. `"all"`: by symmetry too.
-   */
-  readonly reduce?: boolean | "symmetry" | "all";
-  /** Not a limit: whether to notice fields that functions read and no state has, and faults within a prefix. By default true. It takes time. */
-  readonly noticesMissingFields?: boolean;
-  /**
-   * Not a limit: whether to leave out the parts of the result that only a long report shows. It then has no `variety` and no traces of
-   * `sometimes` properties, and its `collisionProbability.actual` is NaN.
-   */
-  readonly isBrief?: boolean;
-  /**
-   * Not a limit: whether each call of a protocol or an observer has to be made twice, to see that it is pure. By default true, and
-   * always with a checkpoint, since a later run would trust what this one has saved.
-   */
-  readonly checksPurity?: boolean;
-}
+export type { RunLimits };
 
 /** At most so many states are expanded between two checks of the clock, and for about so many milliseconds. */
 const SLICE_STATES_MAX = 2_000;
@@ -139,19 +109,31 @@ interface Searched {
 /** The arguments of `run`, and when the search began. */
 interface Call extends Bounds {
   readonly onProgress: (progress: Progress) => void;
+  /** Why the search does without the reductions that guess, see `LateGuess`. */
+  readonly againstGuessing?: string;
 }
 
-/** If only the extra call of a `SharingCheck` has hung, the function is not at fault. The search begins again without these calls of it. */
+/**
+ * A function need not be at fault if it hangs in the extra call of a `SharingCheck`, or in a call that a reduction has made. The search then
+ * begins again without such calls.
+ */
 async function firstSearch(
   subject: Cluster | Model,
   opened: () => System,
   call: Call,
 ): Promise<Searched & { readonly system: System }> {
   const spared: string[] = [];
-  for (;;) {
+  for (let own = call; ;) {
     const system = opened();
     for (const name of spared) system.missingFields?.onSharing(name);
-    const searched = await search(subject, system, call);
+    const searched = await search(subject, system, own).catch((error: unknown) => {
+      if (error instanceof LateGuess) return error;
+      throw error;
+    });
+    if (searched instanceof LateGuess) {
+      own = { ...call, againstGuessing: searched.message };
+      continue;
+    }
     const hung = system.missingFields?.inExtraCall ?? null;
     if (hung === null || searched.result.failure === null || call.share !== undefined) return { ...searched, system };
     spared.push(hung);
@@ -171,6 +153,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     (limits.reduce ?? false) !== false && isAlone
       ? new Reduction(explored, limits, symmetryOf(subject, system, limits), limits.reduce === "symmetry")
       : null;
+  if (call.againstGuessing !== undefined) reduction?.keepMessages(call.againstGuessing);
   const own: Limits = {
     ...limits,
     // On the disk, the number of states is only certain after each level.
@@ -209,7 +192,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     else explorer.resume(disk?.room ?? Number.POSITIVE_INFINITY);
     return true;
   };
-  const work = (): void => {
+  const expand = (): void => {
     let now = performance.now();
     // At least once, since on a busy machine the time may be over before this begins.
     do {
@@ -226,6 +209,11 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
       if (hasFullHeap) explorer.stop("memory");
     } while (!explorer.done && now < yielded + TURN_MILLISECONDS);
   };
+  const work = (): void => {
+    expand();
+    // A reduction calls the spec's functions too.
+    if (reduction !== null) explorer = reduction.follow(explorer);
+  };
   /** Saves the search if it is due, or can't be saved later. States on the disk are never saved. */
   const save = (isLast: boolean): void => {
     if (explorer.isBetweenStates && disk?.isInUse !== true) withCheckpoint(() => checkpoints?.save(isLast));
@@ -241,10 +229,14 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
       const timeLeft = Math.max(timeLeftMin, end - performance.now() + GRACE_MILLISECONDS);
       const late = latenessOf(Math.min(CALL_MILLISECONDS_MAX, timeLeft), work, slowPart);
       isLate = late !== null && timeLeft >= CALL_MILLISECONDS_MAX;
-      if (late !== null && isLate) explorer.giveUp(late);
+      if (late !== null && !isLate) reduction?.abandon(explorer);
+      if (late !== null && isLate) {
+        const isExtra = (system.missingFields?.inExtraCall ?? null) !== null;
+        if (reduction?.isGuessing === true && !isExtra) throw new LateGuess(late);
+        explorer.giveUp(late);
+      }
       await shared?.keepInStep();
-      if (reduction !== null) explorer = reduction.follow(explorer);
-      else if (share === undefined) {
+      if (reduction === null && share === undefined) {
         if (!explorer.done) save(disk !== null && disk.room <= 0);
         if (explorer.isPaused) {
           if (disk === null) explorer.resume(Number.POSITIVE_INFINITY);

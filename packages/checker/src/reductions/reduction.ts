@@ -36,6 +36,12 @@ export interface Findings {
   readonly reached: ReadonlyMap<string, readonly number[]>;
 }
 
+/**
+ * A function has not returned in a reduced search, which also calls it with inputs that no run has. What the search has learnt may be
+ * incomplete then, so it can't go on.
+ */
+export class LateGuess extends Error {}
+
 /** See `fullPath`. */
 type FullPath = (path: readonly number[], isAboutStep?: boolean) => readonly number[];
 
@@ -61,7 +67,7 @@ const SCOUTED = 20;
 export class Reduction {
   readonly #system: System;
   readonly #limits: Limits;
-  readonly #dead: DeadMessages | null;
+  #dead: DeadMessages | null;
   /** Those of the search that is going on, if equivalent local states count as one there. */
   #deadHere: DeadMessages | null = null;
   #symmetry: SymmetryReduction | null;
@@ -86,6 +92,8 @@ export class Reduction {
   readonly #fullFirst: number;
   /** Whether the first search is over, which is in full and ends at `#fullFirst` states. */
   #isLarge = false;
+  /** Whether the time limit has stopped a call in its middle. */
+  #isAbandoned = false;
 
   /**
    * @param symmetry that the state space declares, or why it has none; null if it is not wanted
@@ -132,6 +140,25 @@ export class Reduction {
       ],
       isCounted: this.#pruned === null,
     };
+  }
+
+  /** Whether functions may be called with inputs that no run has. */
+  get isGuessing(): boolean {
+    return this.#isLarge && this.#off.length === 0;
+  }
+
+  /** Does without all reductions but symmetry. Call it before `begin`. @param lateness the message of a `LateGuess` */
+  keepMessages(lateness: string): void {
+    this.#dead = null;
+    this.#shortcuts = null;
+    this.#off.push(`${DEAD_MESSAGES}: ${lateness}. This reduction also tries inputs that no run has`);
+  }
+
+  /** Ends a search whose time ran out within a call. Its findings are dropped: to check them, that call might be made again. */
+  abandon(explorer: Explorer): void {
+    this.#isAbandoned = true;
+    explorer.ending = { type: "limit", limit: "time-limit" };
+    explorer.done = true;
   }
 
   /** The first search. */
@@ -252,6 +279,10 @@ export class Reduction {
 
   /** The findings of a search, as paths through the full system. The search can't go on afterwards. */
   findings({ ending, reached }: Pick<Explorer, "ending" | "reached">): Findings {
+    if (this.#isAbandoned && this.isGuessing) {
+      this.#shortcuts?.unread.end();
+      return { ending: this.#found ?? ending, reached: this.#reached };
+    }
     const pruned = this.#pruned;
     if (pruned === null) return { ending, reached: new Map([...this.#reached, ...reached]) };
     const full: FullPath = (path, isAboutStep) => fullPath(pruned, this.#system, path, isAboutStep);
