@@ -1,4 +1,4 @@
-import { choice, cluster, spec } from "@quorate/checker";
+import { choice, cluster, flag, spec } from "@quorate/checker";
 import type { Cluster, ClusterOptions, ClusterState, Faults } from "@quorate/checker";
 import { nodeId } from "@quorate/core";
 import type { Consensus, NodeId, Plain } from "@quorate/core";
@@ -27,6 +27,7 @@ type SystemModel = {
   readonly nodes: "crash-stop" | "crash-recovery" | "byzantine";
   readonly timing: "synchronous" | "partial" | "asynchronous";
   readonly phases: "any" | "equal";
+  readonly simultaneous: boolean;
 };
 
 const NODES: readonly NodeId[] = ["ada", "bob", "cyn"].map(nodeId);
@@ -44,6 +45,7 @@ export default spec({
       "the timers when the cluster becomes synchronous: each may have run for any time, or all begin again",
       ["any", "equal"],
     ),
+    simultaneous: flag("whether timers that are due together may fire before the messages in flight arrive"),
   },
   matrix: {
     rows: ["links", "nodes", "timing"],
@@ -80,7 +82,7 @@ export default spec({
 
 /** @param deciders the nodes that have to decide */
 function consensus<C extends Consensus>(
-  { links, nodes, timing, phases }: SystemModel,
+  { links, nodes, timing, phases, simultaneous }: SystemModel,
   { config, protocol, timers, early }: Contender<C>,
   deciders: readonly NodeId[] = NODES.filter((node) => nodes !== "byzantine" || node !== LIAR),
 ): Cluster {
@@ -102,7 +104,7 @@ function consensus<C extends Consensus>(
     faults: faultsOf(nodes),
     // Fewer timeouts are fewer messages to forge.
     timeouts: isForging({ links, nodes }) ? 0 : early,
-    ...timingOf<C>({ timing, phases }, timers),
+    ...timingOf<C>({ timing, phases, simultaneous }, timers),
     observers: {
       consensus: consensusObserver<C>(values),
       progress: progressObserver<C>(deciders, nodes === "crash-stop"),
@@ -144,14 +146,14 @@ function faultsOf(nodes: SystemModel["nodes"]): Faults {
 }
 
 function timingOf<C extends Consensus>(
-  { timing, phases }: Pick<SystemModel, "timing" | "phases">,
+  { timing, phases, simultaneous }: Pick<SystemModel, "timing" | "phases" | "simultaneous">,
   timers: Contender<C>["timers"],
 ): Pick<ClusterOptions<C, Histories>, "synchrony" | "fairness"> {
   switch (timing) {
     case "synchronous":
-      return { synchrony: { timers, phases, since: "start" }, fairness: { restart: "weak" } };
+      return { synchrony: { timers, phases, simultaneous, since: "start" }, fairness: { restart: "weak" } };
     case "partial":
-      return { synchrony: { timers, phases, since: "recovery" }, fairness: { restart: "weak" } };
+      return { synchrony: { timers, phases, simultaneous, since: "recovery" }, fairness: { restart: "weak" } };
     case "asynchronous":
       // Without clocks, no timer can tell whether a node has stopped or is slow: it may fire at any time, or never.
       return { fairness: { restart: "weak", timeout: "none" } };
