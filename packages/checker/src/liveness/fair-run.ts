@@ -141,7 +141,10 @@ class OwedTasks {
   #count(component: Int32Array, isInside: (state: number) => boolean): readonly number[] {
     const first = this.#graph.first.words;
     const targets = this.#graph.targets.words;
+    const { races } = this.#graph;
     const seen: number[] = [];
+    /** A timer that fires as time passes is only in the transition's race. A simultaneous timeout may have it as its task. */
+    const winners = races.isEmpty ? null : new Set<number>();
     for (const state of component) {
       for (let transition = first[state] as number; transition < (first[state + 1] as number); transition++) {
         const task = this.#taskOf(transition);
@@ -152,9 +155,12 @@ class OwedTasks {
           this.#possible[task] = (this.#possible[task] as number) + 1;
         }
         const target = targets[transition] as number;
-        if (target !== OUTSIDE && isInside(target)) this.#happens[task] = 1;
+        if (target === OUTSIDE || !isInside(target)) continue;
+        this.#happens[task] = 1;
+        winners?.add(races.of(transition).winner);
       }
     }
+    if (winners !== null) for (const task of seen) if (winners.has(task)) this.#happens[task] = 1;
     return seen;
   }
 

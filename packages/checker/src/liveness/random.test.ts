@@ -4,6 +4,7 @@ import { assertUntilEnough } from "../testing/enough.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { RunsSample, runsTable, withRuns } from "../testing/random-runs.ts";
+import { randomTimers } from "../testing/random-timers.ts";
 
 const STATES_MAX = 50;
 
@@ -52,6 +53,17 @@ test("they do so too if the cluster is synchronous", async () => {
     },
   );
   await assertUntilEnough(property, 200, (samples) => {
+    expect(sample.verdicts("holds")).toBeGreaterThan(5 * samples);
+    expect(sample.verdicts("violated")).toBeGreaterThan(5 * samples);
+  });
+});
+
+test("and if its timers are often due together, and may fire before the messages in flight", async () => {
+  const sample = new RunsSample();
+  const property = fc.property(randomTimers, async (subject) => {
+    await sample.compare(subject, STATES_MAX);
+  });
+  await assertUntilEnough(property, 150, (samples) => {
     expect(sample.verdicts("holds")).toBeGreaterThan(5 * samples);
     expect(sample.verdicts("violated")).toBeGreaterThan(5 * samples);
   });

@@ -99,6 +99,38 @@ describe.each([
   });
 });
 
+interface Watch extends Signature {
+  readonly config: "beat" | "check";
+  readonly durable: null;
+  readonly volatile: "waiting" | "heard" | "suspects";
+}
+
+/** One node sends beats. The other one suspects it for ever if none has come between two checks. */
+const watch: Protocol<Watch> = {
+  name: "watch",
+  initial: () => null,
+  start: (timer) => ({ state: { durable: null, volatile: "waiting" }, effects: [{ type: "setTimer", timer }] }),
+  step(timer, state, input) {
+    const again = { type: "setTimer", timer } as const;
+    const beat = { type: "send", to: nodeId("bob"), message: { type: "beat" }, after: "now" } as const;
+    if (timer === "beat") return { state, effects: [beat, again] };
+    if (state.volatile === "suspects") return { state, effects: [] };
+    if (input.type === "receive") return { state: { ...state, volatile: "heard" }, effects: [] };
+    return { state: { ...state, volatile: state.volatile === "heard" ? "waiting" : "suspects" }, effects: [again] };
+  },
+};
+
+test("a strongly fair timer may wait for the messages each time, though it could fire before them", async () => {
+  const subject = cluster<Watch>({
+    nodes: { ada: { protocol: watch, config: "beat" }, bob: { protocol: watch, config: "check" } },
+    network: { order: "fifo" },
+    synchrony: { timers: { beat: 1, check: 1 }, since: "start", phases: "equal", simultaneous: true },
+    fairness: { timeout: "strong" },
+    eventually: { suspects: (s) => s.node("bob").state?.volatile === "suspects" },
+  });
+  expect(await loopOf(subject)).toBe("deliver beat, timeout beat, timeout check");
+});
+
 test("a state is not quiescent while a simultaneous timer may fire, though a message is in flight for ever", async () => {
   const bob = { start: [set("alarm"), send("bob", "echo")], "own echo": [send("bob", "echo")] };
   const verdictWith = async (simultaneous: boolean) => {
