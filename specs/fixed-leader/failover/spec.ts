@@ -3,6 +3,7 @@ import type { ClusterState, NodeView } from "@quorate/checker";
 import { nodeId } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import type { Entry, FixedLeader } from "@quorate/core/fixed-leader";
+import { duringFlush } from "../../shared/flushes.ts";
 import { clientsOf, lossReports } from "../../shared/clients.ts";
 import { commitmentsObserver, leadersObserver } from "../../shared/log-histories.ts";
 import type { Commitments, Leaders } from "../../shared/log-histories.ts";
@@ -51,6 +52,7 @@ export default spec({
     heartbeats: integer("heartbeat timeouts per run, at most", { min: 0, max: 4, default: 0 }),
     stops: integer("nodes that stop and don't restart", { min: 0, max: 1, default: 0 }),
     crashes: integer("crashes per run, at most; nodes restart from their disks", { min: 0, max: 3, default: 0 }),
+    duringFlush,
     losses: integer("lost messages per run, at most", { min: 0, max: 3, default: 0 }),
     reports: integer("nodes to which the first one's transport reports lost messages, from the second on", {
       min: 0,
@@ -88,7 +90,7 @@ export default spec({
         given.earlier === "figure-8" ? afterTwoLeaders : undefined,
       ),
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
-      faults: { crashStop: given.stops, crashRecovery: given.crashes },
+      faults: { crashStop: given.stops, crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: { heartbeat: given.heartbeats, transfer: given.handoverTimeouts },
       persistence: given.persistence,
       clients: clientsOf<FixedLeader>({

@@ -3,6 +3,7 @@ import type { ClusterState, NodeView } from "@quorate/checker";
 import { log } from "@quorate/core";
 import type { NodeId, Plain } from "@quorate/core";
 import type { MultiPaxos } from "@quorate/core/multi-paxos";
+import { duringFlush } from "../../shared/flushes.ts";
 import { clientsOf } from "../../shared/clients.ts";
 import { logNodeSteps } from "../../shared/log-properties.ts";
 import { primaryObserver, primaryOrder } from "../../shared/primary-order.ts";
@@ -46,6 +47,7 @@ export default spec({
     losses: integer("lost messages per run, at most", { min: 0, max: 3, default: 0 }),
     duplications: integer("messages delivered twice per run, at most", { min: 0, max: 3, default: 0 }),
     crashes: integer("crashes per run, at most; nodes restart from their disks", { min: 0, max: 3, default: 0 }),
+    duringFlush,
     stops: integer("nodes that stop and don't restart", { min: 0, max: 1, default: 0 }),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
     batch: integer("proposals per message, at most", { min: 1, max: 4, default: 4 }),
@@ -63,7 +65,7 @@ export default spec({
     return cluster<MultiPaxos, Histories>({
       nodes: nodesOf(nodes, candidates, { polls: given.polls, entriesPerMessageMax: given.batch }),
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
-      faults: { crashStop: given.stops, crashRecovery: given.crashes },
+      faults: { crashStop: given.stops, crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: { election: given.elections, silence: given.silences, heartbeat: given.heartbeats, transfer: 0 },
       persistence: given.persistence,
       clients: clientsOf<MultiPaxos>({

@@ -6,6 +6,7 @@ import { earlierDisk, earlierProposals } from "./earlier.ts";
 import { acceptorObserver, chosenValues } from "./acceptances.ts";
 import type { AcceptorHistory } from "./acceptances.ts";
 import { refinesVoting } from "./voting.ts";
+import { duringFlush } from "../../shared/flushes.ts";
 import { consensusAlways, consensusObserver, crashObserver } from "../../shared/consensus.ts";
 import type { ConsensusHistory } from "../../shared/consensus.ts";
 
@@ -35,6 +36,7 @@ export default spec({
     rounds: integer("the highest round to explore", { min: 1, max: 4, default: 2 }),
     timeouts: integer("retry timeouts per run, at most", { min: 0, max: 4, default: 0 }),
     crashes: integer("crashes per run, at most; nodes restart from their disks", { min: 0, max: 3, default: 0 }),
+    duringFlush,
     losses: integer("lost messages per run, at most", { min: 0, max: 4, default: 0 }),
     duplications: integer("messages delivered twice per run, at most", { min: 0, max: 4, default: 0 }),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
@@ -77,7 +79,7 @@ export default spec({
         ]),
       ),
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
-      faults: { crashRecovery: given.crashes },
+      faults: { crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: given.timeouts,
       persistence: given.persistence,
       clients: Object.fromEntries(

@@ -1,6 +1,7 @@
 import { choice, integer, spec } from "@quorate/checker";
 import type { ClusterState } from "@quorate/checker";
 import type { Raft } from "@quorate/core";
+import { duringFlush } from "../../shared/flushes.ts";
 import { raftCluster } from "../shared/cluster.ts";
 import type { RaftHistories } from "../shared/cluster.ts";
 import { endsCaughtUp } from "../shared/ends.ts";
@@ -23,6 +24,7 @@ export default spec({
     commands: integer("commands that a client broadcasts, one after the other", { min: 0, max: 3, default: 1 }),
     announcements: choice("whether announcements of the commit index arrive", ["delivered", "lost"]),
     crashes: integer("crashes per run, at most; nodes restart from their disks", { min: 0, max: 3, default: 1 }),
+    duringFlush,
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
     ...memberParameters,
     order: choice("whether links keep the order of messages", ["none", "fifo"]),
@@ -42,7 +44,7 @@ export default spec({
       timed: { candidates, ...features },
       isCaughtUp: endsCaughtUp(given) && given.announcements === "delivered",
       network: { order: given.order },
-      faults: { crashRecovery: given.crashes },
+      faults: { crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: { election: given.elections, heartbeat: given.heartbeats, tick: given.ticks },
       persistence,
       clients: broadcasting(commands, candidates),

@@ -2,6 +2,7 @@ import { choice, cluster, integer, isEqual, isLinearizable, projection, spec } f
 import type { NodeView } from "@quorate/checker";
 import { isRecord, log, sessions } from "@quorate/core";
 import type { NodeId, Plain, Replica, WithSessions } from "@quorate/core";
+import { duringFlush } from "../../shared/flushes.ts";
 import { running } from "../../shared/running.ts";
 import { serviceNodes } from "../reads/service.ts";
 import { withLinks } from "../../shared/links.ts";
@@ -40,6 +41,7 @@ export default spec({
     sessionsMax: integer("the maximal number of open sessions", { min: 1, max: 3, default: 2 }),
     snapshots: integer("requests to a node for a snapshot", { min: 0, max: 2, default: 0 }),
     crashes: integer("crashes per run, at most; nodes restart from their disks", { min: 0, max: 2, default: 0 }),
+    duringFlush,
     ...memberParameters,
     order: choice("whether links keep the order of messages", ["fifo", "none"]),
   },
@@ -63,7 +65,7 @@ export default spec({
     return cluster<SessionService, Histories>({
       nodes: hasRun ? running(services, openingOf(first, answered)) : services,
       network: { order: given.order },
-      faults: { crashRecovery: given.crashes },
+      faults: { crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: { election: given.elections, heartbeat: given.heartbeats, tick: given.ticks },
       persistence,
       clients: clientsOf(given, first, second),

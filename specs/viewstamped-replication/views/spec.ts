@@ -2,6 +2,7 @@ import { choice, cluster, flag, integer, spec } from "@quorate/checker";
 import type { ClusterState } from "@quorate/checker";
 import type { Plain } from "@quorate/core";
 import type { Entry, ViewstampedReplication } from "@quorate/core/viewstamped-replication";
+import { duringFlush } from "../../shared/flushes.ts";
 import { clientsOf, lossReports } from "../../shared/clients.ts";
 import { commitmentsObserver, leadersObserver } from "../../shared/log-histories.ts";
 import type { Commitments, Leaders } from "../../shared/log-histories.ts";
@@ -61,6 +62,7 @@ export default spec({
       max: 3,
       default: 0,
     }),
+    duringFlush,
     disks: choice("whether a restarted node has its disk, or has lost it", ["kept", "lost"]),
     stops: integer("nodes that stop and don't restart", { min: 0, max: 1, default: 0 }),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
@@ -86,7 +88,7 @@ export default spec({
     return cluster<ViewstampedReplication, Histories>({
       nodes: isLost ? withoutDisks(members) : members,
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
-      faults: { crashStop: given.stops, crashRecovery: given.crashes },
+      faults: { crashStop: given.stops, crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: given.transferTimeouts },
       persistence: given.persistence,
       clients: clientsOf<ViewstampedReplication>({

@@ -2,6 +2,7 @@ import { choice, cluster, flag, integer, spec } from "@quorate/checker";
 import type { ClusterState, NodeView } from "@quorate/checker";
 import type { Plain } from "@quorate/core";
 import type { Entry, Zab } from "@quorate/core/zab";
+import { duringFlush } from "../../shared/flushes.ts";
 import { clientsOf, lossReports } from "../../shared/clients.ts";
 import { commitmentsObserver, leadersObserver } from "../../shared/log-histories.ts";
 import type { Commitments, Leaders } from "../../shared/log-histories.ts";
@@ -83,6 +84,7 @@ export default spec({
       max: 3,
       default: 0,
     }),
+    duringFlush,
     stops: integer("nodes that stop and don't restart", { min: 0, max: 1, default: 0 }),
     persistence: choice("when writes reach the disk", ["synchronous", "asynchronous", "group-commit"]),
     batch: integer("transactions per message, at most", { min: 1, max: 4, default: 4 }),
@@ -108,7 +110,7 @@ export default spec({
           ? nodesWithLeader(nodes, options)
           : nodesOf(nodes, nodes.slice(-given.candidates), earlier, options),
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
-      faults: { crashStop: given.stops, crashRecovery: given.crashes },
+      faults: { crashStop: given.stops, crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: given.transferTimeouts },
       persistence: given.persistence,
       clients: clientsOf<Zab>({

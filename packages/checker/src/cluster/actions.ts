@@ -156,6 +156,12 @@ export class ClusterActions {
         const isOfSeveral = happening.type === "persist" && happening.steps > 1;
         return { name, details: isOfSeveral ? { node, steps: happening.steps } : { node } };
       }
+      case "crash":
+      case "stop": {
+        const happening = this.#outcomes.happenings.value(Math.floor(detail / nodes.length));
+        const node = nodes[detail % nodes.length] ?? "";
+        return { name, details: "written" in happening ? { node, written: happening.written } : { node } };
+      }
       default:
         return { name, details: { node: nodes[detail % nodes.length] ?? "" } };
     }

@@ -93,6 +93,11 @@ export interface Faults {
   /** The nodes that may stop or crash, within both budgets. By default all. */
   readonly mayCrash?: readonly string[];
   /**
+   * Whether a node may also stop or crash after a write has reached its disk, and before the outputs and messages that waited for it have
+   * left. It needs a `persistence` other than `"synchronous"`.
+   */
+  readonly duringFlush?: boolean;
+  /**
    * Nodes that don't follow their protocol: each sends any message to any node at any time, see cluster/forged-messages.ts. It can't
    * pretend to be another node. Properties see it as a node that is down.
    */
@@ -299,6 +304,7 @@ const checkOptions = fields<Cluster["options"]>({
     crashStop: budget,
     crashRecovery: budget,
     mayCrash: list,
+    duringFlush: yesOrNo,
     byzantine: list,
     partitions: budget,
   }),
@@ -336,10 +342,16 @@ export function cluster<
   const untyped = options as unknown as Cluster["options"];
   checkNodes(untyped);
   checkNamedNodes(untyped);
+  checkFlushes(untyped);
   checkPrefix(untyped, liarsOf(untyped).length > 0);
   checkSynchrony(untyped);
   checkValencyOfCluster(untyped);
   return { kind: "cluster", options: untyped };
+}
+
+function checkFlushes({ faults, persistence = "synchronous" }: Cluster["options"]): void {
+  if (faults?.duringFlush !== true || persistence !== "synchronous") return;
+  throw new TypeError('faults.duringFlush needs a disk that takes time: persistence: "asynchronous" or "group-commit"');
 }
 
 /** The network's options, with defaults: reliable links without order. */

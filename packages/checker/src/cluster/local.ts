@@ -37,8 +37,9 @@ export type Happening =
   | { readonly type: "start"; readonly isFirst: boolean }
   /** One flush writes the oldest so many unwritten steps. */
   | { readonly type: "persist"; readonly steps: number }
-  | { readonly type: "crash" }
-  | { readonly type: "stop" }
+  /** During a flush, the oldest so many unwritten steps have reached the disk, and none of their effects has left. */
+  | { readonly type: "crash"; readonly written?: number }
+  | { readonly type: "stop"; readonly written?: number }
   | OutsideInput<Signature>;
 
 /** The result of a happening: the node's new local state, and the effects that take effect now. */
@@ -110,7 +111,9 @@ export function change(context: NodeContext, local: Local, happening: Happening)
     case "stop": {
       if (local.status !== "up") return null;
       const status = happening.type === "crash" ? "down" : "stopped";
-      return { local: { status, disk: diskOf(local) }, released: [] };
+      if (happening.written === undefined) return { local: { status, disk: diskOf(local) }, released: [] };
+      const last = local.behind?.unwritten[happening.written - 1];
+      return last === undefined ? null : { local: { status, disk: last.durable }, released: [] };
     }
     case "receive":
     case "timeout":

@@ -74,6 +74,7 @@ export class NodeOptions {
   readonly #actions: ClusterActions;
   readonly #conditions: ConditionsTable;
   readonly #isGrouped: boolean;
+  readonly #crashesDuringFlush: boolean;
   readonly #nodes: readonly OptionsOfNode[];
   /** The number of bits for each node. */
   readonly #width: number;
@@ -87,7 +88,14 @@ export class NodeOptions {
   readonly #timeouts = new Map<string, Choice | null>();
 
   /** @param persistence whether one flush may write several steps */
-  constructor(outcomes: Outcomes, actions: ClusterActions, conditions: ConditionsTable, persistence?: Persistence) {
+  constructor(
+    outcomes: Outcomes,
+    actions: ClusterActions,
+    conditions: ConditionsTable,
+    persistence?: Persistence,
+    crashesDuringFlush = false,
+  ) {
+    this.#crashesDuringFlush = crashesDuringFlush;
     this.#isGrouped = persistence === "group-commit";
     this.#outcomes = outcomes;
     this.#actions = actions;
@@ -188,13 +196,15 @@ export class NodeOptions {
         // Before its first start a node is down as well, but no such state is ever expanded.
         if (this.#conditions.line("crashRecovery").budget === 0) return [];
         return [this.#choice({ type: "start", isFirst: false }, "restart", null)];
-      case "up":
+      case "up": {
+        const sizes = this.#flushSizes(local.behind?.unwritten.length ?? 0);
         return [
           ...this.timeoutsIn(local),
-          ...this.#flushes(local.behind?.unwritten.length ?? 0),
-          ...this.#ifEver(this.#conditions.crashLine("crashStop", node), { type: "stop" }, "stop"),
-          ...this.#ifEver(this.#conditions.crashLine("crashRecovery", node), { type: "crash" }, "crash"),
+          ...sizes.map((steps) => this.#choice({ type: "persist", steps }, "persist", null)),
+          ...this.#crashes("stop", this.#conditions.crashLine("crashStop", node), sizes),
+          ...this.#crashes("crash", this.#conditions.crashLine("crashRecovery", node), sizes),
         ];
+      }
     }
   }
 
@@ -221,13 +231,16 @@ export class NodeOptions {
     return choice;
   }
 
-  /** The possible next flushes with so many unwritten steps: of the oldest one, or of several. */
-  #flushes(unwritten: number): readonly Choice[] {
+  /** How many of so many unwritten steps the next flush may write: the oldest one, or several. */
+  #flushSizes(unwritten: number): readonly number[] {
     if (unwritten === 0) return [];
-    const most = this.#isGrouped ? unwritten : Math.min(1, unwritten);
-    return Array.from({ length: most }, (_, index) =>
-      this.#choice({ type: "persist", steps: index + 1 }, "persist", null),
-    );
+    return Array.from({ length: this.#isGrouped ? unwritten : 1 }, (_, index) => index + 1);
+  }
+
+  #crashes(type: "crash" | "stop", budget: BudgetLine, flushSizes: readonly number[]): readonly Choice[] {
+    const plain = this.#ifEver(budget, { type }, type);
+    if (!this.#crashesDuringFlush) return plain;
+    return [...plain, ...flushSizes.flatMap((written) => this.#ifEver(budget, { type, written }, type))];
   }
 
   #choice(happening: Happening, action: string, budget: BudgetLine | null): Choice {

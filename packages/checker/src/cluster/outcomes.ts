@@ -16,6 +16,7 @@ import { callOnce, callTwice, internChecked, lastCall } from "../values/purity.t
 import { networkOf } from "./cluster.ts";
 import type { Cluster, Envelope, Network, NodeEvent } from "./cluster.ts";
 import { checkEffect, checkMessage, checkStep } from "./effects.ts";
+import { EqualWrites } from "./equal-writes.ts";
 import { callName, change, eventOf } from "./local.ts";
 import type { Change, Happening, Local, NodeContext } from "./local.ts";
 
@@ -111,12 +112,18 @@ export class Outcomes {
     const persistence = options.persistence ?? "synchronous";
     this.#contexts = entries.map(([name, node]) => {
       const id = nodeId(name);
+      const { missingFields } = hasher;
+      const isWatched = persistence !== "synchronous" && missingFields !== null;
+      const writes = isWatched ? new EqualWrites(node.protocol.name, missingFields) : null;
       return {
         id,
         node,
         persistence,
-        call: (called, durable, inputs, call) =>
-          this.#callProtocol(callName({ id, node }, called), durable, inputs, call),
+        call: (called, durable, inputs, call) => {
+          const step = this.#callProtocol(callName({ id, node }, called), durable, inputs, call);
+          writes?.onCall(durable, inputs, step);
+          return step;
+        },
       };
     });
     this.#nodes = new Map(entries.map(([id], index) => [id, index]));

@@ -152,7 +152,13 @@ export class ClusterSystem implements System, ClusterLayout {
     this.#sides = new Sides(this.nodeNames);
     const cast = { nodes: this.nodeNames, clients: Object.keys(options.clients ?? {}), sides: this.#sides };
     this.#actions = new ClusterActions(this.outcomes, cast);
-    this.#options = new NodeOptions(this.outcomes, this.#actions, this.conditions, options.persistence);
+    this.#options = new NodeOptions(
+      this.outcomes,
+      this.#actions,
+      this.conditions,
+      options.persistence,
+      options.faults?.duringFlush,
+    );
 
     this.observers = observerSlots(options.observers ?? {}, hasher);
     this.#clients = new Clients(options, this.outcomes, hasher);

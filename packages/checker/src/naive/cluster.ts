@@ -515,7 +515,14 @@ export function naiveCluster(
       ] as const
     ).flatMap(([budget, status, action]) => {
       if (!may(state, budget) || options.faults?.mayCrash?.includes(id) === false) return [];
-      return [{ action, state: spent(crashed(state, id, { status, disk: now.disk }), budget) }];
+      const flushing = options.faults?.duringFlush === true ? now.unwritten : [];
+      const written = (options.persistence === "group-commit" ? flushing : flushing.slice(0, 1)).map(
+        ({ durable }) => durable,
+      );
+      return [now.disk, ...written].map((disk) => ({
+        action,
+        state: spent(crashed(state, id, { status, disk }), budget),
+      }));
     });
 
   const requests = (state: State): NaiveTransition<State>[] =>

@@ -199,7 +199,8 @@ function clusterOf(table: ClusterTable, network: Network, isSymmetric: boolean):
   const hasFaults = network.loss !== 0 || network.duplication !== 0 || (table.faults.partitions ?? 0) !== 0;
   const since = synchrony?.since === "start" && hasFaults ? "sometime" : (synchrony?.since ?? "sometime");
   const timersAt = isSymmetric || synchrony?.timers.fast === undefined ? {} : (synchrony.timersAt ?? {});
-  const faults = table.isByzantine && !isSymmetric ? { ...table.faults, byzantine: ["n10"] } : table.faults;
+  const crashes = { ...table.faults, duringFlush: table.faults.duringFlush === true && persistence !== "synchronous" };
+  const faults = table.isByzantine && !isSymmetric ? { ...crashes, byzantine: ["n10"] } : crashes;
   return cluster<S, Histories>({
     nodes: Object.fromEntries(nodes),
     network: {
@@ -269,6 +270,7 @@ export function randomCluster(
           crashRecovery: budget,
           partitions: budget,
           mayCrash: fc.constantFrom(["n2"], ["n10"], ["n10", "n2"]),
+          duringFlush: fc.boolean(),
         },
         { requiredKeys: ["crashStop", "crashRecovery", "partitions"] },
       ),

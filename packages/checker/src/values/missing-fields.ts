@@ -2,7 +2,7 @@
  * Fields that a spec's functions look for in records that lack them. Some records may lack a field that others have. But one that no
  * state has is misspelt, or can't occur: it is always undefined, and a property may hold only for that.
  *
- * The report's other warnings are kept here too, so that they reach checkpoints and other threads: see `onSharing`, `onIdentity` and `onNodeState`.
+ * The report's other warnings are kept here too, so that they reach checkpoints and other threads: see `onSharing`, `onIdentity`, `onEqualWrite` and `onNodeState`.
  */
 
 import { didYouMean } from "@quorate/core/words";
@@ -104,6 +104,11 @@ export class MissingFields {
     this.#missing.set(`${reader} compares by identity`, { reader, field: null, says: IDENTITY });
   }
 
+  /** See `EqualWrites`. */
+  onEqualWrite(protocol: string): void {
+    this.#missing.set(`${protocol} writes what is equal`, { reader: protocol, field: null, says: EQUAL_WRITE });
+  }
+
   /** A protocol has returned this state of a node. A field that it puts at the top is probably missing further down. */
   onNodeState(state: object): void {
     for (const field in state) {
@@ -197,6 +202,10 @@ export function sentencesOf(searches: readonly FieldsSeen[]): readonly string[] 
 }
 
 const ON_LIST = " It reads that of a list, which has only items and a length.";
+
+const EQUAL_WRITE: string =
+  "returns a new durable that equals the old one, and acts on persisted. A real disk would take time for that write, and this one does not, so runs are missed. " +
+  "Return the same object if nothing durable changes.";
 
 const IDENTITY: string =
   "compares records or lists by ===, and gives another result for an equal copy, as it may get after a checkpoint. " +
