@@ -4,7 +4,7 @@ import { nodeId } from "@quorate/core";
 import type { NodeId, Protocol, Signature } from "@quorate/core";
 import { describe, expect, test } from "vitest";
 import { run } from "../run.ts";
-import { clear, scriptedCluster, send, set } from "../testing/scripted.ts";
+import { scriptedCluster, send } from "../testing/scripted.ts";
 import { traceText } from "../trace/text.ts";
 import { cluster } from "./cluster.ts";
 import type { Cluster, ClusterOptions } from "./cluster.ts";
@@ -113,21 +113,15 @@ test("arbitrary links forge the messages of correct nodes", async () => {
 const forgedIn = (subject: Cluster) =>
   forgedMessages(subject).map(({ from, to, message }) => `${message.type} ${from} -> ${to}`);
 
-test("a liar knows the messages of a cut link, their answers, and those that are only sent because it is cut", () => {
-  const ada = { start: [send("bob", "ask"), set("wait")], wait: [send("bob", "complain")], answer: [clear("wait")] };
+test("a liar knows the messages of a cut link", () => {
   const subject = scriptedCluster(
-    { ada, bob: { ask: [send("ada", "answer")] }, cyn: {} },
+    { ada: { start: [send("bob", "ask")] }, bob: {}, cyn: {} },
     {
       network: { order: "fifo", cut: [["ada", "bob"]] },
       faults: { byzantine: ["cyn"] },
-      synchrony: { timers: { wait: 1 }, since: "start" },
     },
   );
-  expect(forgedIn(subject).filter((forged) => forged.endsWith("bob"))).toEqual([
-    "ask cyn -> bob",
-    "complain cyn -> bob",
-    "answer cyn -> bob",
-  ]);
+  expect(forgedIn(subject)).toEqual(["ask cyn -> ada", "ask cyn -> bob"]);
 });
 
 test("arbitrary links forge a message in its receiver's name if that node sends to itself", () => {

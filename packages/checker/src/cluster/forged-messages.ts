@@ -84,8 +84,8 @@ export function* forgedInTurns(
 }
 
 /**
- * The cluster, and simpler ones. In so few states those have more messages, but some messages are only sent if timers don't
- * begin together, if a disk lags, if a link is cut, or if a constraint on messages lets a run go on.
+ * The cluster, and before it simpler ones. In so few states those have more messages, but some messages are only sent if timers don't
+ * begin together, if a disk lags, or if a constraint on messages lets a run go on.
  */
 function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] {
   const { synchrony, network, persistence = "synchronous" } = options;
@@ -95,14 +95,10 @@ function variantsOf(options: Cluster["options"]): readonly Cluster["options"][] 
     network: { ...network, consumes: false },
   };
   const isInStep = synchrony === undefined || (synchrony.phases === "equal" && synchrony.simultaneous !== true);
-  const simplest: Cluster["options"] = isInStep
-    ? simple
-    : { ...simple, synchrony: { ...synchrony, phases: "equal", simultaneous: false } };
   return [
-    ...(isInStep ? [] : [simplest]),
+    ...(isInStep ? [] : [{ ...simple, synchrony: { ...synchrony, phases: "equal" as const, simultaneous: false } }]),
     ...(persistence === "synchronous" && network?.consumes !== true ? [] : [simple]),
     options,
-    ...((network?.cut ?? []).length === 0 ? [] : [{ ...simplest, network: { ...simplest.network, cut: [] } }]),
   ];
 }
 
