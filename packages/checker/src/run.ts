@@ -21,7 +21,7 @@ import type { Model } from "./model/model.ts";
 import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
 import { LateGuess, Reduction } from "./reductions/reduction.ts";
 import { unreadIn } from "./reductions/unread-histories.ts";
-import { CALL_MILLISECONDS_MAX, latenessOf, runUntilStopped } from "./call-timeout.ts";
+import { CALL_MILLISECONDS_MAX, latenessOf, returnsWithin, runUntilStopped } from "./call-timeout.ts";
 import type { RunLimits } from "./run-limits.ts";
 import { resultOf } from "./run-result.ts";
 import type { Progress, PropertyResult, RunResult } from "./run-result.ts";
@@ -273,6 +273,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const fault = explorer.ending === null && shared?.isDivided !== true ? strayTimeout(system.timers()) : null;
   if (fault !== null) throw new SubjectError(fault, true);
   const runs = recorded === null ? [] : judgedRuns(system, recorded, explorer, end + GRACE_MILLISECONDS);
+  reduction?.end(explorer, (calls) => returnsWithin(GRACE_MILLISECONDS, calls));
   const found = resultOf(system, explorer, runs, progress(), reduction, limits.isBrief);
   // What a function has read is not noted if it has never returned.
   const tellsReads = limits.isBrief === true && isAlone && reduction === null && found.failure === null;

@@ -1,7 +1,7 @@
 /** A protocol need not return for an input that no run has, though reductions try such inputs. */
 
 import { nodeId } from "@quorate/core";
-import type { NodeId, Protocol, Signature } from "@quorate/core";
+import type { Effect, Input, NodeId, Protocol, Signature } from "@quorate/core";
 import { expect, test } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
 import { run } from "../run.ts";
@@ -53,4 +53,63 @@ test("the search begins again without the reduction, and says why", async () => 
 test("a time limit ends such a call", async () => {
   const { verdict, limit } = await run(pairs, { reduce: true, millisecondsMax: 3_000 });
   expect({ verdict, limit }).toEqual({ verdict: "incomplete", limit: "time-limit" });
+});
+
+interface Numbered extends Signature {
+  readonly config: null;
+  readonly durable: null;
+  readonly volatile: number;
+}
+type Reaction = readonly [next: number, ...effects: Effect<Numbered>[]];
+
+const SET = { type: "setTimer", timer: "tick" } as const;
+const send = (to: string, type: string) => ({ type: "send", to: nodeId(to), message: { type }, after: "now" }) as const;
+
+/** A node whose state is a number. It reacts to the type of a message, or to "timeout". */
+function node(first: readonly Effect<Numbered>[], react: (n: number, event: string) => Reaction) {
+  const protocol: Protocol<Numbered> = {
+    name: "numbered",
+    initial: () => null,
+    start: () => ({ state: { durable: null, volatile: 0 }, effects: first }),
+    step(_, { volatile }, input: Input<Numbered>) {
+      const [next, ...effects] = react(volatile, input.type === "receive" ? input.message.type : input.type);
+      return { state: { durable: null, volatile: next }, effects };
+    },
+  };
+  return { protocol, config: null };
+}
+
+test("so does Ctrl-C, if it comes just before the first such call", async () => {
+  const interruption = new AbortController();
+  const counter = (end: number, ...last: readonly Effect<Numbered>[]) =>
+    node([SET], (n) => (n < end ? [n + 1, SET] : [n + 1, ...last]));
+  let guesses = 0;
+  // Its timer is set only when both counters are done, which the search does not learn beforehand. No run has a ping after that.
+  const late = node([], (n, event) => {
+    if (event === "timeout") {
+      // Longer than a turn, after which the search looks at its signal.
+      if (!interruption.signal.aborted) Atomics.wait(NEVER_SET, 0, 0, 300);
+      interruption.abort();
+      return [4];
+    }
+    if (event === "go") return [n === 0 ? 1 : n];
+    if (event === "done") return n === 1 ? [2] : n === 2 ? [3, SET] : [n];
+    if (n === 4) {
+      guesses++;
+      Atomics.wait(NEVER_SET, 0, 0);
+    }
+    return n === 0 ? [0, send("pinging", "pong")] : [n];
+  });
+  const pinging = node([send("late", "ping")], (n) => (n === 0 ? [1, send("late", "go")] : [n]));
+  const ending = counter(30, send("late", "done"));
+  const nodes = { late, pinging, one: ending, other: ending, third: counter(10) };
+  // With a property that reads nodes, only dead messages are guessed.
+  const subject = cluster<Numbered>({
+    nodes,
+    timeouts: "unlimited",
+    always: { isUp: (s) => s.nodes.every(({ up }) => up) },
+  });
+  const { limit, reduction } = await run(subject, { reduce: true }, () => {}, interruption.signal);
+  expect({ limit, guesses }).toEqual({ limit: "interrupted", guesses: 1 });
+  expect(reduction?.on).toContain("dead messages");
 });

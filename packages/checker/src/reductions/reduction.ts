@@ -92,7 +92,7 @@ export class Reduction {
   readonly #fullFirst: number;
   /** Whether the first search is over, which is in full and ends at `#fullFirst` states. */
   #isLarge = false;
-  /** Whether the time limit has stopped a call in its middle. */
+  /** Whether a call was stopped in its middle, since no time was left. */
   #isAbandoned = false;
 
   /**
@@ -159,6 +159,16 @@ export class Reduction {
     this.#isAbandoned = true;
     explorer.ending = { type: "limit", limit: "time-limit" };
     explorer.done = true;
+  }
+
+  /**
+   * Call it before `findings`. A search that was stopped within a level has guesses left to make, and one of them may not return.
+   *
+   * @param returns makes calls, and tells whether they have returned in time
+   */
+  end({ ending }: Explorer, returns: (calls: () => void) => boolean): void {
+    const wasStopped = ending?.type === "limit" && ending.limit !== "max-states" && ending.limit !== "max-depth";
+    if (wasStopped && this.isGuessing) this.#isAbandoned ||= !returns(() => (this.#deadHere ?? this.#dead)?.catchUp());
   }
 
   /** The first search. */
