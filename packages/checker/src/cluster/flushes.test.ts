@@ -3,6 +3,7 @@
 import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
 import { expect, test } from "vitest";
+import { clusterEvents } from "../diagram/nodes.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { replay } from "../trace/replay.ts";
@@ -79,24 +80,35 @@ test("a disk that takes no time has no such moment, so the option is refused", (
 });
 
 test.each([
-  { copies: true, answers: true, persistence: "asynchronous", warnings: 1 },
-  { copies: true, answers: true, persistence: "synchronous", warnings: 0 },
-  { copies: true, answers: false, persistence: "asynchronous", warnings: 0 },
-  { copies: false, answers: true, persistence: "asynchronous", warnings: 0 },
-] as const)(
-  "an equal write is warned of if it would matter: %j",
-  async ({ copies, answers, persistence, warnings }) => {
-    const writing: Protocol<Counting> = {
-      ...counting,
-      step(_, state, input) {
-        const answer = { type: "output", output: { type: "number", n: state.durable.n } } as const;
-        if (input.type !== "request") return { state, effects: answers ? [answer] : [] };
-        return { state: copies || state.durable.n === 0 ? { ...state, durable: { n: 1 } } : state, effects: [] };
-      },
-    };
-    const { missingFields = [] } = await run(counter({ persistence }, writing));
-    expect(missingFields).toEqual(
-      Array(warnings).fill(expect.stringMatching(/^counting returns a new durable that equals the old one/)),
-    );
-  },
-);
+  { copies: true, persistence: "asynchronous", warnings: 1 },
+  { copies: true, persistence: "group-commit", warnings: 1 },
+  { copies: true, persistence: "synchronous", warnings: 0 },
+  { copies: false, persistence: "asynchronous", warnings: 0 },
+] as const)("the report warns of an equal write to a slow disk: %j", async ({ copies, persistence, warnings }) => {
+  const writing: Protocol<Counting> = {
+    ...counting,
+    step(_, state, input) {
+      const writes = input.type === "request" && (copies || state.durable.n === 0);
+      return { state: writes ? { ...state, durable: { n: 1 } } : state, effects: [] };
+    },
+  };
+  const { missingFields = [] } = await run(counter({ persistence }, writing));
+  expect(missingFields).toEqual(
+    Array(warnings).fill(expect.stringMatching(/^counting returns a new durable that equals the old one/)),
+  );
+});
+
+test("the picture shows what such a crash has written, and that effects are lost", async () => {
+  const faults = { crashRecovery: 1, duringFlush: true };
+  const { properties } = await run(counter({ persistence: "asynchronous", faults, always: losesAtMost(0) }));
+  expect(clusterEvents(properties[0]?.trace ?? []).cardsOf(2)).toMatchObject([
+    {
+      kind: "crash",
+      title: "crash after a write",
+      lines: [
+        ["effects", "lost"],
+        ["n", "0 → 1"],
+      ],
+    },
+  ]);
+});

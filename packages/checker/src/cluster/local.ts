@@ -46,6 +46,11 @@ export type Happening =
 export interface Change {
   readonly local: Local;
   readonly released: readonly Effect<Signature>[];
+  /**
+   * Whether the protocol has given a slow disk a new `durable` that equals the old one. A real node writes it, and effects wait for that.
+   * States are told apart by their content, so here nothing waits.
+   */
+  readonly writesEqual?: boolean;
 }
 
 /** A node's identity, protocol and persistence: everything besides the local state that determines its changes. */
@@ -178,17 +183,20 @@ function settle(
   let { durable } = before.memory;
   let released = releasedBefore;
   let step = first;
+  let writesEqual = false;
   for (let round = 0; round <= ROUNDS_MAX; round++) {
     const { state: memory, effects } = step;
     timers = timersAfter(timers, effects);
+    writesEqual ||= !isSynchronous && memory.durable !== durable && isEqual(memory.durable, durable);
     if (!isSynchronous && (unwritten.length > 0 || !isEqual(disk, memory.durable))) {
       const waiting = effects.filter(waitsForDisk);
       const behind = { disk, unwritten: queued(unwritten, { durable: memory.durable, effects: waiting }) };
       released = [...released, ...effects.filter((effect) => !waitsForDisk(effect))];
-      return { local: { status: "up", memory, timers, behind }, released };
+      return { local: { status: "up", memory, timers, behind }, released, writesEqual };
     }
     released = released.length === 0 ? effects : [...released, ...effects];
-    if (memory.durable === durable) return { local: { status: "up", memory, timers, behind: null }, released };
+    if (memory.durable === durable)
+      return { local: { status: "up", memory, timers, behind: null }, released, writesEqual };
     durable = memory.durable;
     deepFreeze(memory, before.memory);
     step = stepped(context, memory, deepFreeze({ type: "persisted", durable }, memory));

@@ -16,7 +16,6 @@ import { callOnce, callTwice, internChecked, lastCall } from "../values/purity.t
 import { networkOf } from "./cluster.ts";
 import type { Cluster, Envelope, Network, NodeEvent } from "./cluster.ts";
 import { checkEffect, checkMessage, checkStep } from "./effects.ts";
-import { EqualWrites } from "./equal-writes.ts";
 import { callName, change, eventOf } from "./local.ts";
 import type { Change, Happening, Local, NodeContext } from "./local.ts";
 
@@ -112,18 +111,12 @@ export class Outcomes {
     const persistence = options.persistence ?? "synchronous";
     this.#contexts = entries.map(([name, node]) => {
       const id = nodeId(name);
-      const { missingFields } = hasher;
-      const isWatched = persistence !== "synchronous" && missingFields !== null;
-      const writes = isWatched ? new EqualWrites(node.protocol.name, missingFields) : null;
       return {
         id,
         node,
         persistence,
-        call: (called, durable, inputs, call) => {
-          const step = this.#callProtocol(callName({ id, node }, called), durable, inputs, call);
-          writes?.onCall(durable, inputs, step);
-          return step;
-        },
+        call: (called, durable, inputs, call) =>
+          this.#callProtocol(callName({ id, node }, called), durable, inputs, call),
       };
     });
     this.#nodes = new Map(entries.map(([id], index) => [id, index]));
@@ -235,6 +228,7 @@ export class Outcomes {
     const changed = change(context, before, happening);
     if (changed === null) return IMPOSSIBLE;
     const { local: after, released } = changed;
+    if (changed.writesEqual === true) this.#hasher.missingFields?.onEqualWrite(context.node.protocol.name);
     const next = isSame(before, after) ? local : this.#internLocal(context, happening, before, after);
     const idle = happening.type === "receive" && next === local && released.length === 0;
     // Without order such a delivery is not a transition, since the message may also be delivered later. A fifo link moves on.

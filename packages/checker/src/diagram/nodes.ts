@@ -132,6 +132,10 @@ function cardOf(
     }
     case "crash":
     case "stop":
+      if (action.details["written"] !== undefined) {
+        const written = changedFields(diskOf(before), diskOf(after));
+        return card("crash", `${verb} after a write`, [], [["effects", "lost"], ...written]);
+      }
       // A crash loses what the disk does not have yet.
       return card("crash", verb, [], changedFields(durableOf(before), diskOf(after)));
     case "restart":

@@ -104,7 +104,7 @@ export class MissingFields {
     this.#missing.set(`${reader} compares by identity`, { reader, field: null, says: IDENTITY });
   }
 
-  /** See `EqualWrites`. */
+  /** See `Change.writesEqual`. */
   onEqualWrite(protocol: string): void {
     this.#missing.set(`${protocol} writes what is equal`, { reader: protocol, field: null, says: EQUAL_WRITE });
   }
@@ -204,7 +204,7 @@ export function sentencesOf(searches: readonly FieldsSeen[]): readonly string[] 
 const ON_LIST = " It reads that of a list, which has only items and a length.";
 
 const EQUAL_WRITE: string =
-  "returns a new durable that equals the old one, and acts on persisted. A real disk would take time for that write, and this one does not, so runs are missed. " +
+  "returns a new durable that equals the old one. A real disk takes time for that write, and this one does not, so runs may be missed. " +
   "Return the same object if nothing durable changes.";
 
 const IDENTITY: string =
