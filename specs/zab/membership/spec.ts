@@ -77,7 +77,9 @@ export default spec({
         /** Each committed transaction is on the disks of a quorum of some configuration. */
         committedIsDurable: (s: View) => {
           const settled = { voters: first, observers: [], oldVoters: [] };
-          const configurations = [settled, ...configurationsIn(s)];
+          // Once a joint configuration is committed, the leader counts by the final one, which a slow disk may still lack.
+          const finals = configurationsAmong(s.history.committed).map(({ voters }) => ({ voters, oldVoters: [] }));
+          const configurations = [settled, ...configurationsIn(s), ...finals];
           return s.history.committed.every((commitment) => {
             const only = { nodes: s.nodes, history: { committed: [commitment] } };
             return configurations.some(({ voters, oldVoters }) => {
