@@ -326,7 +326,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       this.#options.write(this.#shell.state.durable, commitIndex).catch((error: unknown) => {
         this.#options.listener.onFailure(error);
       });
-      this.#state.saver.settle(commitIndex);
+      void this.#state.saver.settle(commitIndex);
     }
     this.#shell.stop();
     this.#sender.stop();
@@ -412,7 +412,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     }
     if (before.commitIndex !== this.#view.commitIndex) this.#held.ballots?.onProgress();
     this.#inbox.release();
-    this.#state.saver.onTurn(this.#view.commitIndex);
+    this.#state.saver.onTurn(this.#view.commitIndex, (written) => this.#shell.onOtherWrite(written));
     if (this.#state.applier.isBehind) this.#state.applier.run();
     else this.#onSlice();
   }

@@ -35,6 +35,13 @@ const UNSAVED_TIMES = 2;
 /** After this time without new commits, the commit index is written to the disk. */
 const SETTLE_MS = 100;
 
+/**
+ * The next flush may have to wait for that write, and two slow ones in a row would look like a lost member. So if a flush has taken this share of an
+ * election timeout, the pause has to be so many election timeouts long.
+ */
+const SLOW_SHARE = 1 / 3;
+const SLOW_SETTLE_TIMES = 10;
+
 /** After this time, the log usually refers to the last saved state as well, and no longer to an earlier one. */
 const RELEASED_MS = 500;
 
@@ -61,7 +68,8 @@ export class StateSaver {
   #savedAt: number | null = null;
   /** When a chunk of this member's snapshot was last sent. */
   #chunkSentAt = -Infinity;
-  #isDiskSlow = false;
+  /** The time that the last flush has taken. */
+  #flushMs = 0;
   /** Whether the last saved state is older than the snapshot. Its pages stay on the disk until another one replaces it. */
   #isOutdated = false;
 
@@ -109,17 +117,19 @@ export class StateSaver {
 
   /** A write of the log has taken this time. */
   onFlush(ms: number): void {
-    this.#isDiskSlow = ms >= SLOW_FLUSH_MS;
+    this.#flushMs = ms;
   }
 
-  /** Called after each turn of the protocol. */
-  onTurn(committed: number): void {
-    const now = this.#options.clock.now();
+  /** Called after each turn of the protocol. @param onWrite gets the write of the commit index, if it is time for that */
+  onTurn(committed: number, onWrite: (written: Promise<void>) => void = () => undefined): void {
+    const { clock, electionMs } = this.#options;
+    const now = clock.now();
+    const pauseMs = this.#flushMs < SLOW_SHARE * electionMs ? SETTLE_MS : SLOW_SETTLE_TIMES * electionMs;
     if (committed !== this.#committed) {
       this.#committed = committed;
       this.#committedAt = now;
-    } else if (now - this.#committedAt >= SETTLE_MS) {
-      this.settle(committed);
+    } else if (now - this.#committedAt >= pauseMs) {
+      onWrite(this.settle(committed));
     }
     if (this.#savedAt === null || now - this.#savedAt < RELEASED_MS) return;
     this.#options.onReleased(this.#replaced);
@@ -131,8 +141,8 @@ export class StateSaver {
    * Usually the next write stores the commit index. Without a next write, a start would not know that the last entries are
    * committed.
    */
-  settle(committed: number): void {
-    this.#options.storage.settle(committed).catch(this.#options.onFailure);
+  settle(committed: number): Promise<void> {
+    return this.#options.storage.settle(committed).catch(this.#options.onFailure);
   }
 
   /** The saved state that should replace the beginning of the log now, or null. `followers` is null if no member asks this one for entries. */
@@ -188,7 +198,7 @@ export class StateSaver {
    */
   async saveAtStop(last: () => Checkpoint | null): Promise<void> {
     while (this.#saving !== null) await this.#saving;
-    const checkpoint = this.#compaction.isDueAtStop(this.#isDiskSlow) ? last() : null;
+    const checkpoint = this.#compaction.isDueAtStop(this.#flushMs >= SLOW_FLUSH_MS) ? last() : null;
     if (checkpoint !== null) await this.#save(checkpoint);
   }
 

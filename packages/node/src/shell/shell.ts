@@ -127,6 +127,18 @@ export class Shell<S extends Signature> {
     this.#setAlarm();
   }
 
+  /**
+   * Another write has begun, and the next flush may have to wait for it. Its end shows that the disk answers, so the two don't add up to a
+   * hung disk.
+   */
+  onOtherWrite(written: Promise<void>): void {
+    // During a flush the storage begins no other write, and says at once that it is done.
+    if (this.#flush !== null) return;
+    void written.then(() => {
+      if (this.#flush !== null) this.#flush = { silentMs: 0, lookedAt: this.#options.clock.now() };
+    });
+  }
+
   /** Starts a turn soon, after everything that has already arrived. */
   wake(): void {
     if (this.#isStopped || this.#immediate !== null) return;
