@@ -130,13 +130,13 @@ async function firstSearch(
       if (error instanceof LateGuess) return error;
       throw error;
     });
-    if (searched instanceof LateGuess) {
-      own = { ...call, againstGuessing: searched.message };
-      continue;
-    }
     const hung = system.missingFields?.inExtraCall ?? null;
-    if (hung === null || searched.result.failure === null || call.share !== undefined) return { ...searched, system };
-    spared.push(hung);
+    if (searched instanceof LateGuess) {
+      if (hung === null) own = { ...call, againstGuessing: searched.message };
+    } else if (hung === null || searched.result.failure === null || call.share !== undefined) {
+      return { ...searched, system };
+    }
+    if (hung !== null) spared.push(hung);
   }
 }
 
@@ -231,8 +231,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
       isLate = late !== null && timeLeft >= CALL_MILLISECONDS_MAX;
       if (late !== null && !isLate) reduction?.abandon(explorer);
       if (late !== null && isLate) {
-        const isExtra = (system.missingFields?.inExtraCall ?? null) !== null;
-        if (reduction?.isGuessing === true && !isExtra) throw new LateGuess(late);
+        if (reduction?.isGuessing === true) throw new LateGuess(late);
         explorer.giveUp(late);
       }
       await shared?.keepInStep();
