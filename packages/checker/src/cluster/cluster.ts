@@ -349,8 +349,13 @@ export function cluster<
   return { kind: "cluster", options: untyped };
 }
 
-function checkFlushes({ faults, persistence = "synchronous" }: Cluster["options"]): void {
-  if (faults?.duringFlush !== true || persistence !== "synchronous") return;
+/** @throws TypeError if `duringFlush` would have no effect, so that a verdict would only seem to cover it */
+function checkFlushes({ faults = {}, persistence = "synchronous" }: Cluster["options"]): void {
+  if (faults.duringFlush !== true) return;
+  if (faults.crashStop === undefined && faults.crashRecovery === undefined) {
+    throw new TypeError("faults.duringFlush only says when nodes crash: crashStop or crashRecovery says how often");
+  }
+  if (persistence !== "synchronous") return;
   throw new TypeError('faults.duringFlush needs a disk that takes time: persistence: "asynchronous" or "group-commit"');
 }
 

@@ -8,8 +8,10 @@ import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { replay } from "../trace/replay.ts";
 import { actionText } from "../trace/text.ts";
+import { Hasher } from "../values/hash.ts";
 import { cluster } from "./cluster.ts";
 import type { Cluster, ClusterOptions } from "./cluster.ts";
+import { ClusterSystem } from "./system.ts";
 
 interface Counting extends Signature {
   readonly config: null;
@@ -77,6 +79,33 @@ test("a disk that takes no time has no such moment, so the option is refused", (
   expect(() => counter({ faults: { crashRecovery: 1, duringFlush: true } })).toThrow(
     'faults.duringFlush needs a disk that takes time: persistence: "asynchronous" or "group-commit"',
   );
+});
+
+test("it is refused without a budget for crashes too", () => {
+  expect(() => counter({ persistence: "asynchronous", faults: { duringFlush: true } })).toThrow(
+    "faults.duringFlush only says when nodes crash: crashStop or crashRecovery says how often",
+  );
+});
+
+test("an equal write gives no warning if a reduction only tries the input", () => {
+  const copying: Protocol<Counting> = {
+    ...counting,
+    step: (_, state, { type }) => ({
+      state: type === "request" ? { ...state, durable: { n: 0 } } : state,
+      effects: [],
+    }),
+  };
+  const { outcomes, missingFields } = new ClusterSystem(
+    counter({ persistence: "asynchronous" }, copying),
+    new Hasher(0, true),
+  );
+  const up = { status: "up", memory: { durable: { n: 0 }, volatile: null }, timers: [], behind: null } as const;
+  const local = outcomes.locals[0]?.intern(up) ?? 0;
+  const request = { type: "request", request: { type: "next" } } as const;
+  outcomes.preview(0, local, request);
+  expect(missingFields?.sentences()).toEqual([]);
+  outcomes.happen(0, local, outcomes.happenings.intern(request));
+  expect(missingFields?.sentences()).toHaveLength(1);
 });
 
 test.each([

@@ -61,20 +61,26 @@ test("a property that breaks only while a node is down is found broken, with the
   expect(compared?.on).toEqual(["dead messages"]);
 });
 
-test.each([
-  { mayCrash: 1, isOn: true },
-  { mayCrash: 11, isOn: false },
-])("of many nodes, only the $mayCrash that may crash count for the states that are left out", ({ mayCrash, isOn }) => {
-  const names = ["ada", "bob", ...Array.from({ length: 10 }, (_, at) => `idle${at}`)];
-  const subject = cluster<Counter, Histories>({
-    nodes: Object.fromEntries(names.map((name) => [name, { protocol, config: null }])),
+const IDLE = Array.from({ length: 10 }, (_, at) => `idle${at}`);
+
+/** Too many nodes to try all sets of them as down. */
+const many = (mayCrash: readonly string[], always: NonNullable<Options["always"]>): Cluster =>
+  cluster<Counter, Histories>({
+    nodes: Object.fromEntries(["ada", "bob", ...IDLE].map((name) => [name, { protocol, config: null }])),
     clients: { one: { to: [ada], requests: [add, add] }, other: { to: [bob], requests: [add, add] } },
-    faults: { crashRecovery: "unlimited", mayCrash: names.slice(0, mayCrash) },
-    always: { lastStays: (s) => s.node("idle9").up },
+    faults: { crashRecovery: "unlimited", mayCrash },
+    always,
   });
-  const system = new ClusterSystem(subject, new Hasher(0));
-  expect(new Shortcuts(system).off.includes("immediate restarts: too many nodes can be down at once")).toBe(!isOn);
-  if (isOn) expect(compareReduced(subject, 1_000)?.on).toContain("immediate restarts");
+
+test("of many nodes, those that may crash are tried as down, and no others", () => {
+  const always: Options["always"] = { lastStays: (s) => s.node("idle9").up || s.node(bob).state?.volatile.n !== 2 };
+  expect(compareReduced(many(["ada"], always), 1_000)?.on).toContain("immediate restarts");
+  expect(compareReduced(many(["idle9"], always), 1_000)?.verdict.violated).toBe("lastStays");
+});
+
+test("restarts are not immediate if too many nodes may crash", () => {
+  const { off } = new Shortcuts(new ClusterSystem(many(["ada", ...IDLE], {}), new Hasher(0)));
+  expect(off).toContain("immediate restarts: too many nodes can be down at once");
 });
 
 test("an observer may tell a restart before another node's event from one after it", () => {
