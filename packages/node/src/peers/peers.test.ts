@@ -236,7 +236,8 @@ test.each([
 test("a full queue drops the newest messages, and other queues work", async () => {
   const limits = { queueMax: 200_000, pingMs: SOON_MS };
   const a = await openMember("a", { limits });
-  const [b, c] = [await openMember("b"), await openMember("c")];
+  // With shorter times than a's, they would close its connections as silent, and a message could be lost.
+  const [b, c] = [await openMember("b", { limits }), await openMember("c", { limits })];
   // A peer that accepts the connection, and then reads nothing.
   const stuck = await openImpostor((socket) => socket.pause());
   acquaint(a, b, c);
