@@ -84,6 +84,8 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
     };
   },
 
+  stretchesTimers: true,
+
   // A message that overtakes proposals can't be learned yet, or has to be sent again, and phase 1 of an epoch comes after the last slot of the
   // earlier one. Heartbeats arrive as soon as possible.
   isInOrder(message) {

@@ -57,6 +57,8 @@ export const raftRunnable: Runnable<Raft> = {
   },
 
   firstWait: "election",
+  // Members may then tick at different speeds. Reads don't rely on ticks, since each asks a quorum.
+  stretchesTimers: true,
 
   // A follower refuses entries that arrive before earlier ones, and they have to be sent again.
   isInOrder: (message) =>

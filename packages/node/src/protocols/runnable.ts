@@ -104,6 +104,8 @@ export type Runnable<S extends Signature> = {
    * protocol does not wait.
    */
   readonly firstWait?: S["timer"];
+  /** Whether timers give an election up, and so have to slow down if it needs more time: see `server/failed-elections.ts`. */
+  readonly stretchesTimers?: true;
   readonly layout: Layout<S["durable"]>;
   /** True if every member can give commands to the protocol. Otherwise only the leader can, and gets them from the others. */
   readonly acceptsAnywhere?: true;

@@ -78,6 +78,7 @@ export const viewstampedReplicationRunnable: Runnable<ViewstampedReplication> = 
   },
 
   firstWait: "silence",
+  stretchesTimers: true,
 
   // Operations that overtake others have to be sent again, and what is committed can't be delivered before it arrives. Heartbeats
   // arrive as soon as possible.

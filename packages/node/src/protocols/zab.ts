@@ -73,6 +73,8 @@ export const zabRunnable: Runnable<Zab> = {
     };
   },
 
+  stretchesTimers: true,
+
   // Followers refuse transactions that overtake others, and deliver what is committed as soon as they have it.
   isInOrder(message) {
     const { type } = message;

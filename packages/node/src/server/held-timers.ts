@@ -1,7 +1,8 @@
-/** Decides which of a protocol's timers wait for a slow or broken line. To the protocol, they fire late. */
+/** Decides which of a protocol's timers wait for a slow or broken line, or for slow disks. To the protocol, they fire late. */
 
 import type { NodeId, Signature, State } from "@quorate/core";
 import type { Runnable } from "../protocols/runnable.ts";
+import { FailedElections } from "./failed-elections.ts";
 import { QueuedHeartbeats } from "./queued-heartbeats.ts";
 import { SlowBallots } from "./slow-ballots.ts";
 import type { SlowBallotsOptions } from "./slow-ballots.ts";
@@ -9,11 +10,15 @@ import { StalledSnapshot } from "./stalled-snapshot.ts";
 import type { StalledSnapshotOptions } from "./stalled-snapshot.ts";
 
 export type HeldTimersOptions<S extends Signature> = StalledSnapshotOptions<S> &
-  Pick<SlowBallotsOptions<S>, "lines" | "tellSlow"> & { readonly runnable: Pick<Runnable<S>, "ballots" | "takeover"> };
+  Pick<SlowBallotsOptions<S>, "lines" | "tellSlow"> & {
+    readonly runnable: Pick<Runnable<S>, "ballots" | "takeover" | "stretchesTimers">;
+  };
 
 export class HeldTimers<S extends Signature> {
   /** Null if the protocol has no ballots. */
   readonly ballots: SlowBallots<S> | null;
+  /** Null if the protocol's timers keep their lengths. */
+  readonly elections: FailedElections | null;
   readonly #snapshot: StalledSnapshot<S>;
   readonly #heartbeats: QueuedHeartbeats<S> | null;
 
@@ -22,6 +27,7 @@ export class HeldTimers<S extends Signature> {
     const { heartbeatMs, electionMs } = setup;
     this.ballots =
       ballots === undefined ? null : new SlowBallots({ ballots, lines, heartbeatMs, electionMs, clock, tellSlow });
+    this.elections = runnable.stretchesTimers === true ? new FailedElections(electionMs, clock) : null;
     this.#snapshot = new StalledSnapshot({ runnable, setup, clock });
     this.#heartbeats = takeover === undefined ? null : new QueuedHeartbeats({ takeover, setup, lines, clock });
   }
@@ -35,6 +41,7 @@ export class HeldTimers<S extends Signature> {
   /** Called for each message of another member. */
   onHeard(from: NodeId, leader: NodeId | null): void {
     this.ballots?.onHeard(from);
+    this.elections?.onHeard(from);
     this.#snapshot.onHeard(from === leader);
     if (from === leader) this.#heartbeats?.onLeaderHeard();
   }

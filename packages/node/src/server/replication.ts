@@ -162,6 +162,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
       onFailure,
       timers: runnable.timers(setup),
       holds: (timer) => this.#held.holds(timer, stateOf(this.#shell.state)),
+      stretch: () => this.#held.elections?.stretch ?? 1,
       hungAfterMs: setup.electionMs,
       pauseMs: setup.electionMs / 2,
       clock,
@@ -404,6 +405,7 @@ export class ReplicatedStore<S extends Signature> implements Replication {
   #onTurn(state: State<TotalOrderView<S>>): void {
     const before = this.#view;
     this.#view = this.#options.runnable.view(this.#config, stateOf(state));
+    this.#held.elections?.onTurn(before, this.#view);
     if (before.leader !== this.#view.leader || before.term !== this.#view.term) {
       this.#proposals.onLeaderChange();
       this.#reads.onLeaderChange();

@@ -47,6 +47,8 @@ export type ShellOptions<S extends Signature> = {
   readonly timers: TimerLengths<S["timer"]>;
   /** Whether a timer that is due should begin again instead of firing. Not called for those that count time. */
   readonly holds?: (timer: S["timer"]) => boolean;
+  /** The factor for the length of a timer that begins now. */
+  readonly stretch?: () => number;
   readonly hungAfterMs: number;
   /** A turn that is this late counts as a pause. */
   readonly pauseMs: number;
@@ -77,7 +79,7 @@ export class Shell<S extends Signature> {
   constructor({ durable, ...options }: ShellOptions<S>) {
     // The initial durable state is not stored here, so that its replaced parts can be removed from memory and disk.
     this.#options = options;
-    this.#timers = new Timers(options.timers, options.random);
+    this.#timers = new Timers(options.timers, options.random, options.stretch);
     this.#begun = options.protocol.start(options.config, durable);
     this.#state = { durable, volatile: this.#begun.state.volatile };
   }

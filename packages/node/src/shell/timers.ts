@@ -1,7 +1,8 @@
 /** The protocol's timers: their lengths, and which are due. */
 
 /**
- * How long a timer runs, in milliseconds: any time from `minMs` to `maxMs`, chosen each time it is set. The first wait for a leader
+ * How long a timer runs, in milliseconds: any time from `minMs` to `maxMs`, chosen each time it is set, and then multiplied by
+ * `stretch`. The first wait for a leader
  * after a start may be shorter: see `endWaiting` and `shorten`.
  *
  * A timer that `counts` measures time for the protocol by how often it fires. After a pause it fires as often as it would have,
@@ -23,15 +24,17 @@ export type TimerLengths<T extends string> = { readonly [timer in T]: TimerLengt
 export class Timers<T extends string> {
   readonly #lengths: TimerLengths<T>;
   readonly #random: () => number;
+  readonly #stretch: () => number;
   readonly #due = new Map<T, number>();
   /** When a counting timer that has just fired was due: its next time is computed from that. */
   readonly #fired = new Map<T, number>();
   /** The timers that were restarted after a pause, until the protocol sets them again. */
   readonly #restarted = new Set<T>();
 
-  constructor(lengths: TimerLengths<T>, random: () => number) {
+  constructor(lengths: TimerLengths<T>, random: () => number, stretch: () => number = () => 1) {
     this.#lengths = lengths;
     this.#random = random;
+    this.#stretch = stretch;
   }
 
   set(timer: T, now: number): void {
@@ -41,7 +44,7 @@ export class Timers<T extends string> {
 
   #start(timer: T, now: number): void {
     const { minMs, maxMs, counts } = this.#lengths[timer];
-    const length = minMs + this.#random() * (maxMs - minMs);
+    const length = (minMs + this.#random() * (maxMs - minMs)) * this.#stretch();
     const from = counts === null ? now : Math.max(this.#fired.get(timer) ?? now, now - counts.missedMax * length);
     this.#fired.delete(timer);
     this.#due.set(timer, from + length);

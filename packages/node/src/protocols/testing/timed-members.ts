@@ -1,6 +1,6 @@
 /**
- * Members in simulated time, with the settings and timers of a node with default flags. Messages take time, as with the transport, and disks
- * take none. Bounded models are too small for work that takes longer than a timer; this is not.
+ * Members in simulated time, with the settings and timers of a node with default flags. Messages take time, as with the transport, and so
+ * can disks. Bounded models are too small for work that takes longer than a timer; this is not.
  */
 
 import { nodeId } from "@quorate/core";
@@ -8,6 +8,8 @@ import type { Input, NodeId, Signature, State, Step, TotalOrderView } from "@quo
 import { HeldTimers } from "../../server/held-timers.ts";
 import { FakeLines } from "../../server/testing/lines.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
+import { Gate } from "../../shell/gate.ts";
+import type { Waiting } from "../../shell/gate.ts";
 import { chunksIn } from "../runnable.ts";
 import type { ProtocolSetup, ProtocolView, Runnable } from "../runnable.ts";
 
@@ -26,6 +28,8 @@ type Member<S extends Signature> = {
   readonly held: HeldTimers<S>;
   /** For each timer, the function that stops it. */
   readonly timers: Map<S["timer"], () => void>;
+  /** For a disk that takes time: the effects that wait for it, and the versions of the durable state, as in the shell. */
+  readonly disk: { readonly gate: Gate<TotalOrderView<S>>; version: number; flushed: number; isWriting: boolean };
 };
 
 /** Time passes in steps of this length. Between them promises resolve, and `until` looks. */
@@ -34,6 +38,8 @@ const LOOK_MS = 10;
 export class TimedMembers<S extends Signature> {
   /** Whether messages on this link are lost. */
   isCut: (from: NodeId, to: NodeId) => boolean = () => false;
+  /** How long the next write of a member takes. */
+  flushMs: (id: NodeId) => number = () => 0;
   readonly #runnable: Runnable<S>;
   readonly #options: TimedOptions;
   readonly #clock = new FakeClock();
@@ -66,7 +72,8 @@ export class TimedMembers<S extends Signature> {
     const durable = protocol.initial(config);
     const step = protocol.start(config, durable);
     const held = this.#heldTimersOf(setup);
-    const member: Member<S> = { setup, config, held, state: { ...step.state, durable }, timers: new Map() };
+    const disk = { gate: new Gate<TotalOrderView<S>>(), version: 0, flushed: 0, isWriting: false };
+    const member: Member<S> = { setup, config, held, disk, state: { ...step.state, durable }, timers: new Map() };
     this.#members.set(self, member);
     this.#take(member, step);
   }
@@ -127,7 +134,10 @@ export class TimedMembers<S extends Signature> {
 
   #give(id: NodeId, input: Input<TotalOrderView<S>>): void {
     const member = this.#members.get(id);
-    if (member !== undefined) this.#take(member, this.#runnable.protocol.step(member.config, member.state, input));
+    if (member === undefined) return;
+    const before = this.view(id);
+    this.#take(member, this.#runnable.protocol.step(member.config, member.state, input));
+    member.held.elections?.onTurn(before, this.view(id));
   }
 
   #heldTimersOf(setup: ProtocolSetup): HeldTimers<S> {
@@ -141,17 +151,41 @@ export class TimedMembers<S extends Signature> {
   }
 
   #take(member: Member<S>, { state, effects }: Step<TotalOrderView<S>>): void {
-    const { self } = member.setup;
+    const { setup, disk } = member;
     const { durable } = state;
-    if (durable !== member.state.durable) this.#after(0, () => this.#give(self, { type: "persisted", durable }));
+    if (durable !== member.state.durable) {
+      if (disk.isWriting || this.flushMs(setup.self) > 0) disk.version += 1;
+      else this.#after(0, () => this.#give(setup.self, { type: "persisted", durable }));
+    }
     member.state = { durable, volatile: state.volatile };
     for (const effect of effects) {
       if (effect.type === "setTimer" || effect.type === "clearTimer") member.timers.get(effect.timer)?.();
       if (effect.type === "setTimer") this.#setTimer(member, effect.timer);
-      if (effect.type === "output" && effect.output.type === "deliver") member.held.ballots?.onProgress();
-      if (effect.type !== "send" || this.isCut(self, effect.to)) continue;
-      member.held.pass(effect.to, effect.message, () => this.#send(self, effect.to, effect.message));
+      if (effect.type !== "send" && effect.type !== "output") continue;
+      if (disk.version === disk.flushed || (effect.type === "send" && effect.after === "now"))
+        this.#leave(member, effect);
+      else disk.gate.add({ effect, state, version: disk.version });
     }
+    this.#startFlush(member);
+  }
+
+  #startFlush(member: Member<S>): void {
+    const { setup, disk, state } = member;
+    const { version } = disk;
+    if (disk.isWriting || version === disk.flushed) return;
+    disk.isWriting = true;
+    this.#after(this.flushMs(setup.self), () => {
+      if (!this.#members.has(setup.self)) return;
+      [disk.isWriting, disk.flushed] = [false, version];
+      for (const { effect } of disk.gate.open(version)) this.#leave(member, effect);
+      this.#give(setup.self, { type: "persisted", durable: state.durable });
+    });
+  }
+
+  #leave({ setup: { self }, held }: Member<S>, effect: Waiting<TotalOrderView<S>>["effect"]): void {
+    if (effect.type === "output" && effect.output.type === "deliver") held.ballots?.onProgress();
+    if (effect.type !== "send" || this.isCut(self, effect.to)) return;
+    held.pass(effect.to, effect.message, () => this.#send(self, effect.to, effect.message));
   }
 
   #send(from: NodeId, to: NodeId, message: S["message"]): void {
@@ -175,7 +209,8 @@ export class TimedMembers<S extends Signature> {
     const { setup, timers, held } = member;
     const { minMs, maxMs } = this.#runnable.timers(setup)[timer];
     this.#random = (this.#random * 48_271) % 2_147_483_647;
-    const stop = this.#after(minMs + (this.#random % (maxMs - minMs + 1)), () => {
+    const stretch = held.elections?.stretch ?? 1;
+    const stop = this.#after(stretch * (minMs + (this.#random % (maxMs - minMs + 1))), () => {
       if (!this.#members.has(setup.self)) return;
       if (held.holds(timer, member.state)) this.#setTimer(member, timer);
       else this.#give(setup.self, { type: "timeout", timer });

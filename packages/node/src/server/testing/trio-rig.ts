@@ -35,6 +35,8 @@ export class Trio<S extends Signature> {
   cutOff: ReplicatedStore<S> | null = null;
   /** The writes of these members end when their promises resolve. */
   readonly flushes: Map<ReplicatedStore<S> | undefined, Promise<void>> = new Map();
+  /** How long the other writes take. */
+  flushMs = 0;
   /** The number of messages that members have held back. */
   held = 0;
   /** Whether a line that is seconds behind drops messages, as the transport's do. */
@@ -68,7 +70,7 @@ export class Trio<S extends Signature> {
         setup,
         origin: self,
         durable: runnable.protocol.initial(runnable.config(setup)),
-        write: () => this.flushes.get(this.members[at]) ?? Promise.resolve(),
+        write: () => this.flushes.get(this.members[at]) ?? this.#flush(),
         storage: { ...IDLE.storage, room: () => (this.slow === this.members[at] ? this.#room() : null) },
         send: (to, message) => {
           const receiver = this.#muted === this.members[at] ? undefined : this.#reached(self, to);
@@ -165,6 +167,11 @@ export class Trio<S extends Signature> {
 
   stop(): void {
     for (const member of this.members) member.stop();
+  }
+
+  #flush(): Promise<void> {
+    if (this.flushMs === 0) return Promise.resolve();
+    return new Promise((resolve) => void this.clock.alarm(this.clock.now() + this.flushMs, resolve));
   }
 
   /** The applier asks after each command, and again after each wait. */
