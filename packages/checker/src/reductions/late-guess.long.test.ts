@@ -1,9 +1,12 @@
 /** A protocol need not return for an input that no run has, though reductions try such inputs. */
 
+import { Script } from "node:vm";
 import { nodeId } from "@quorate/core";
 import type { Effect, Input, NodeId, Protocol, Signature } from "@quorate/core";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
+import type { ClusterState, NodeView } from "../cluster/cluster.ts";
+import { projection } from "../projection.ts";
 import { run } from "../run.ts";
 
 interface Relay extends Signature {
@@ -34,14 +37,16 @@ const relay: Protocol<Relay> = {
 };
 
 /** Three pairs have more states than a search explores in full. */
-const pairs = cluster<Relay>({
-  nodes: Object.fromEntries(
+function pairsOf(protocol: Protocol<Relay>) {
+  return Object.fromEntries(
     [1, 2, 3].flatMap((pair) => [
-      [`a${pair}`, { protocol: relay, config: { peer: nodeId(`b${pair}`), begins: true } }],
-      [`b${pair}`, { protocol: relay, config: { peer: nodeId(`a${pair}`), begins: false } }],
+      [`a${pair}`, { protocol, config: { peer: nodeId(`b${pair}`), begins: true } }],
+      [`b${pair}`, { protocol, config: { peer: nodeId(`a${pair}`), begins: false } }],
     ]),
-  ),
-});
+  );
+}
+
+const pairs = cluster<Relay>({ nodes: pairsOf(relay) });
 
 test("the search begins again without the reduction, and says why", async () => {
   const { verdict, distinct, reduction } = await run(pairs, { reduce: true });
@@ -112,4 +117,30 @@ test("so does Ctrl-C, if it comes just before the first such call", async () => 
   const { limit, reduction } = await run(subject, { reduce: true }, () => {}, interruption.signal);
   expect({ limit, guesses }).toEqual({ limit: "interrupted", guesses: 1 });
   expect(reduction?.on).toContain("dead messages");
+});
+
+test("if it is the extra call with separate records that hangs, the reduction stays on", async () => {
+  // A signal stands for the end of the 30 s.
+  const real = Reflect.get(Script.prototype, "runInThisContext");
+  const spy = vi.spyOn(Script.prototype, "runInThisContext").mockImplementation(function (this: Script, options) {
+    return real.call(this, { ...options, breakOnSigint: true });
+  });
+  onTestFinished(() => spy.mockRestore());
+  const step: typeof relay.step = (config, state, input) =>
+    input.type === "receive" && input.message.n <= state.volatile
+      ? { state, effects: [] }
+      : relay.step(config, state, input);
+  const endOf = projection(({ state }: NodeView<Relay>) => ({ isDone: state?.volatile === LAST }));
+  let hangs = 0;
+  const ends = ({ nodes }: ClusterState<Relay>) => {
+    const last = nodes.map(endOf).filter(({ isDone }) => isDone);
+    if (last.length < 3 || last[0] === last[1]) return true;
+    hangs += 1;
+    process.kill(process.pid, "SIGINT");
+    for (;;);
+  };
+  const result = await run(cluster<Relay>({ nodes: pairsOf({ ...relay, step }), always: { ends } }), { reduce: true });
+  expect([result.verdict, hangs]).toEqual(["holds", 1]);
+  expect(result.reduction?.on).toContain("dead messages");
+  expect(result.missingFields).toEqual([expect.stringMatching(/^always property ends gives another result/)]);
 });
