@@ -5,20 +5,21 @@ import type { NodeId, Signature } from "@quorate/core";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { protocols } from "../protocols/index.ts";
 import type { Runnable } from "../protocols/index.ts";
+import { raftRunnable } from "../protocols/raft.ts";
 import { TimedMembers } from "../protocols/testing/timed-members.ts";
+import { viewstampedReplicationRunnable } from "../protocols/viewstamped-replication.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { FailedElections } from "./failed-elections.ts";
 import { put } from "./testing/replication-rig.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
 describe("the stretch", () => {
-  const voters = ["a", "b", "c", "d", "e"].map(nodeId);
-  const [, second, third] = voters as [NodeId, NodeId, NodeId];
+  const leader = nodeId("a");
 
   function member() {
     const clock = new FakeClock();
     const elections = new FailedElections(1_000, clock);
-    let view = { leader: null as NodeId | null, term: 1, commitIndex: 0, voters };
+    let view = { leader: null as NodeId | null, term: 1, commitIndex: 0 };
     /** After `ms`, the view changes. Returns the stretch then. */
     const after = (ms: number, change: Partial<typeof view> = {}): number => {
       clock.advance(ms);
@@ -27,8 +28,8 @@ describe("the stretch", () => {
       elections.onTurn(before, view);
       return elections.stretch;
     };
-    const nextTerm = (ms: number, heard = [second, third]): number => {
-      for (const id of heard) elections.onHeard(id);
+    const nextTerm = (ms: number, isHeard = true): number => {
+      if (isHeard) elections.onHeard();
       return after(ms, { term: view.term + 1, leader: null });
     };
     return { after, nextTerm };
@@ -45,20 +46,25 @@ describe("the stretch", () => {
     expect(Array.from({ length: 7 }, () => nextTerm(250))).toEqual([1, 1, 1, 1, 1, 1.25, 1.5]);
   });
 
-  test("only counts terms in which a majority of the voters was heard", () => {
+  test("only counts terms in which another member was heard", () => {
     const { nextTerm } = member();
-    const heard = [[], [second, third], [second], [third, nodeId("learner")], [second, third]];
-    expect(heard.map((others) => nextTerm(1_000, others))).toEqual([1, 1, 1, 1, 2]);
+    expect([false, true, false, false, true].map((isHeard) => nextTerm(1_000, isHeard))).toEqual([1, 1, 1, 1, 2]);
   });
 
-  test("ends with a commit, and the next election begins anew", () => {
+  test("begins anew after failures of 24 election timeouts", () => {
+    const { nextTerm } = stretchedMember();
+    expect(Array.from({ length: 7 }, () => nextTerm(4_000))).toEqual([4, 4, 4, 1, 1, 2, 4]);
+  });
+
+  test("ends with a leader's commit, not with one in a fetched log", () => {
     const { after, nextTerm } = stretchedMember();
-    expect([after(0, { commitIndex: 1 }), nextTerm(1_000), nextTerm(1_000), nextTerm(1_000)]).toEqual([1, 1, 1, 2]);
+    expect([after(0, { commitIndex: 1 }), after(0, { leader }), after(0, { commitIndex: 2 })]).toEqual([4, 4, 1]);
+    expect([nextTerm(1_000), nextTerm(1_000), nextTerm(1_000)]).toEqual([1, 1, 2]);
   });
 
   test("ends once a leader has lasted, if nothing is written", () => {
     const { after } = stretchedMember();
-    const led = { leader: second };
+    const led = { leader };
     expect([after(60_000), after(0, led), after(11_999), after(0, { leader: null })]).toEqual([4, 4, 4, 4]);
     expect([after(60_000, led), after(11_999), after(1)]).toEqual([4, 4, 1]);
   });
@@ -106,3 +112,41 @@ function testSlowElections<S extends Signature>(runnable: Runnable<S>): void {
 }
 
 for (const name of ["raft", "multi-paxos", "viewstamped-replication", "zab"]) protocols.get(name)?.(testSlowElections);
+
+describe("after elections have failed for a while, Raft without pre-votes gets a leader", () => {
+  type Cut = (odd: NodeId, from: NodeId, to: NodeId) => boolean;
+  test.each<[string, Cut]>([
+    ["if only one member reaches the others", (odd, from, to) => from !== odd && to !== odd],
+    ["if one member hears nobody", (odd, _, to) => to === odd],
+  ])("%s", async (_, isCut) => {
+    for (const seed of [1, 2, 3, 4]) {
+      const members = new TimedMembers(raftRunnable, { size: 5, roundTripMs: 2, seed, asksBeforeElection: false });
+      const first = await members.leader(10_000);
+      await members.wait(1_000);
+      members.kill(first);
+      const odd = members.running[seed % 4] as NodeId;
+      members.isCut = (from, to) => isCut(odd, from, to);
+      members.flushMs = () => 900;
+      await members.wait(10_000);
+      members.flushMs = () => 0;
+      expect(await members.leader(300_000)).not.toBe(first);
+    }
+  });
+});
+
+test("with slow disks, the next primary of Viewstamped Replication fetches the 20,000 commands that it lacks", async () => {
+  const members = new TimedMembers(viewstampedReplicationRunnable, { size: 3, roundTripMs: 2, seed: 1 });
+  await members.wait(10_000);
+  const first = await members.leader(0);
+  const next = members.running[(members.running.indexOf(first) + 1) % 3] as NodeId;
+  members.isCut = (from, to) => from === next || to === next;
+  for (let lot = 0; lot < 20; lot++) {
+    members.request(first, { type: "broadcast", commands: Array.from({ length: 1_000 }, () => "x") });
+    await members.wait(100);
+  }
+  await members.wait(2_000);
+  members.kill(first);
+  [members.isCut, members.flushMs] = [() => false, () => 800];
+  await members.wait(40_000);
+  expect(members.view(next).commitIndex).toBeGreaterThanOrEqual(20_000);
+});

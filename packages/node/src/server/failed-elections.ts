@@ -3,22 +3,31 @@
  * slow disks or lines, these can take longer than the timers that give it up, each time again. To the protocol, timers fire late.
  */
 
-import type { NodeId } from "@quorate/core";
 import type { ProtocolView } from "../protocols/runnable.ts";
 import type { Clock } from "../shell/clock.ts";
 
 /** Heartbeats and ticks slow down too, since protocols count them. Heartbeats are still in time for a member whose timers are as usual. */
-const STRETCH_MAX = 4;
+export const STRETCH_MAX = 4;
 
-/** A leader that has no majority, or is dead, is given up after fewer election timeouts than this, stretched like the timers. */
+/**
+ * After failures of so many election timeouts, the timers have their usual lengths again. Otherwise a member that keeps them, and can't
+ * win, would always be first: one that hears nobody, or runs an earlier version.
+ */
+const FAILED_MAX = 24;
+
+/**
+ * A leader that has no majority, or is dead, is given up after fewer election timeouts than this, stretched like the timers. Usually a commit
+ * shows the success much sooner, since a new leader's lessor writes at once.
+ */
 const LEADER_LASTS = 3;
 
-type View = Pick<ProtocolView, "leader" | "term" | "commitIndex" | "voters">;
+type View = Pick<ProtocolView, "leader" | "term" | "commitIndex">;
 
-/** A term in which nothing is committed yet, and no leader has lasted. */
+/** A term in which no leader has committed anything yet, or has lasted. */
 type Election = {
   readonly begunAt: number;
-  readonly heard: Set<NodeId>;
+  /** Whether a message of another member has come. */
+  isHeard: boolean;
   /** Since when this member knows the leader. */
   ledAt: number | null;
 };
@@ -41,30 +50,32 @@ export class FailedElections {
   }
 
   /** Called for each message of another member. */
-  onHeard(from: NodeId): void {
-    this.#election?.heard.add(from);
+  onHeard(): void {
+    if (this.#election !== null) this.#election.isHeard = true;
   }
 
   /** Called after each turn, with the views before and after it. */
   onTurn(before: View, view: View): void {
-    if (this.#election === null && view.term === before.term) return;
+    if (view.term !== before.term) this.#onNewTerm();
+    const election = this.#election;
+    if (election === null) return;
+    // A member that fetches a log for an election sees commits too.
+    if (view.leader === null) return void (election.ledAt = null);
     const now = this.#clock.now();
-    const timeoutMs = this.stretch * this.#electionMs;
-    const ledMs = now - (this.#election?.ledAt ?? now);
-    if (view.commitIndex !== before.commitIndex || ledMs >= LEADER_LASTS * timeoutMs)
+    election.ledAt ??= now;
+    if (view.commitIndex !== before.commitIndex || now - election.ledAt >= LEADER_LASTS * this.#timeoutMs)
       [this.#election, this.#failedMs] = [null, 0];
-    if (view.term !== before.term) {
-      const failed = this.#election;
-      // Without a majority more time does not help, and it would delay the election once the others are back.
-      if (failed !== null && isMajority(failed.heard, view))
-        this.#failedMs += Math.min(now - failed.begunAt, timeoutMs);
-      this.#election = { begunAt: now, heard: new Set(), ledAt: null };
-    }
-    if (this.#election !== null) this.#election.ledAt = view.leader === null ? null : (this.#election.ledAt ?? now);
   }
-}
 
-/** Whether these are a majority together with this member. */
-function isMajority(others: ReadonlySet<NodeId>, { voters }: View): boolean {
-  return 1 + voters.filter((id) => others.has(id)).length > voters.length / 2;
+  #onNewTerm(): void {
+    const now = this.#clock.now();
+    // More time does not help a member that is alone, and would delay the election once the others are back.
+    if (this.#election?.isHeard === true) this.#failedMs += Math.min(now - this.#election.begunAt, this.#timeoutMs);
+    if (this.#failedMs >= FAILED_MAX * this.#electionMs) this.#failedMs = 0;
+    this.#election = { begunAt: now, isHeard: false, ledAt: null };
+  }
+
+  get #timeoutMs(): number {
+    return this.stretch * this.#electionMs;
+  }
 }

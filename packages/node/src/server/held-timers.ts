@@ -41,7 +41,7 @@ export class HeldTimers<S extends Signature> {
   /** Called for each message of another member. */
   onHeard(from: NodeId, leader: NodeId | null): void {
     this.ballots?.onHeard(from);
-    this.elections?.onHeard(from);
+    this.elections?.onHeard();
     this.#snapshot.onHeard(from === leader);
     if (from === leader) this.#heartbeats?.onLeaderHeard();
   }

@@ -124,3 +124,9 @@ test("an earlier wait does not count against that", () => {
   line.receivingMs = 100;
   expect([holdsAfter(0), holdsAfter(100_000)]).toEqual([true, true]);
 });
+
+test("the wait of a stretched timer ends in time too", () => {
+  const { line, holdsAfter } = begin();
+  line.receivingMs = 100;
+  expect(Array.from({ length: 16 }, () => holdsAfter(4_000)).indexOf(false)).toBe(15);
+});

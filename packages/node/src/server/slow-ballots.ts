@@ -11,6 +11,7 @@ import type { NodeId, Signature } from "@quorate/core";
 import type { Peers } from "../peers/index.ts";
 import type { Ballots } from "../protocols/runnable.ts";
 import type { Clock } from "../shell/clock.ts";
+import { STRETCH_MAX } from "./failed-elections.ts";
 
 /** What the transport knows about messages on their way. */
 export type Lines = Pick<Peers, "arrived" | "receivingMs">;
@@ -91,8 +92,8 @@ export class SlowBallots<S extends Signature> {
       this.#tries += 1;
       return false;
     }
-    // No such timer runs for three election timeouts, so the protocol has stopped it since.
-    const from = wait !== null && now - wait.last < 3 * electionMs ? wait.from : now;
+    // No such timer runs for three election timeouts, times the stretch, so the protocol has stopped it since.
+    const from = wait !== null && now - wait.last < 3 * STRETCH_MAX * electionMs ? wait.from : now;
     if (now - from >= WAIT_MAX * 2 ** this.#fullWaits * electionMs) {
       this.#fullWaits += 1;
       return false;
