@@ -25,8 +25,9 @@ export type AcceptorHistory = {
 export const acceptorObserver: Observer<Paxos, AcceptorHistory> = observerOf({
   initial: { acceptances: [], promised: {}, breakers: [] },
   read: (event) => {
-    if (event.type === "crash") return null;
-    const { node, disk, effects } = event;
+    const { node, disk } = event;
+    // After a crash during a flush, no other event shows that write.
+    const effects = event.type === "crash" ? [] : event.effects;
     const promises = effects.flatMap((effect) =>
       effect.type === "send" && effect.message.type === "promise" ? [effect.message.ballot] : [],
     );
