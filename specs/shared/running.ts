@@ -3,7 +3,7 @@
  * elsewhere (raft/election), so a model that starts with a leader can cover more.
  */
 
-import type { ClusterNode, OutsideInput } from "@quorate/checker";
+import type { ClusterNode, OutsideInput, PrefixStep } from "@quorate/checker";
 import { nodeId } from "@quorate/core";
 import type { Effect, Input, NodeId, Send, Signature, State } from "@quorate/core";
 
@@ -52,6 +52,15 @@ export function running<S extends Signature>(
   return Object.fromEntries(
     Object.entries(nodes).map(([name, node]) => [name, beginningWith(node, lives.get(name) ?? started(node))]),
   );
+}
+
+/** The options of a cluster that say how it begins. */
+export type Beginning<S extends Signature> = { readonly nodes: Nodes<S>; readonly prefix?: readonly PrefixStep<S>[] };
+
+/** The beginning after a timeout and all messages that follow from it. Unlike with `running`, the nodes may crash afterwards. */
+export function afterTimeout<S extends Signature>(nodes: Nodes<S>, node: NodeId, timeout: S["timer"]): Beginning<S> {
+  const deliveries = Object.keys(nodes).length > 1 ? [{ deliver: "all" } as const] : [];
+  return { nodes, prefix: [{ node, timeout }, ...deliveries] };
 }
 
 function started<S extends Signature>({ protocol, config }: ClusterNode<S>): Life<S> {

@@ -1,5 +1,6 @@
 import { choice, cluster, flag, integer, spec } from "@quorate/checker";
 import type { ClusterState } from "@quorate/checker";
+import { nodeId } from "@quorate/core";
 import type { Plain } from "@quorate/core";
 import type { Entry, ViewstampedReplication } from "@quorate/core/viewstamped-replication";
 import { duringFlush } from "../../shared/flushes.ts";
@@ -12,6 +13,8 @@ import type { PrimaryHistory } from "../../shared/primary-order.ts";
 import { linearizableReads, readObserver } from "../../shared/reads.ts";
 import type { ReadHistory } from "../../shared/reads.ts";
 import { refinesTotalOrder } from "../../shared/refines-total-order.ts";
+import { afterTimeout } from "../../shared/running.ts";
+import type { Beginning } from "../../shared/running.ts";
 import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
 import type { TotalOrderHistory } from "../../shared/total-order.ts";
 import { names, nodesInView1, nodesOf, withoutDisks } from "../shared/nodes.ts";
@@ -57,7 +60,7 @@ export default spec({
     losses: integer("lost messages per run, at most", { min: 0, max: 3, default: 0 }),
     reports: integer("backups about which the first node's transport reports a loss", { min: 0, max: 2, default: 0 }),
     duplications: integer("messages delivered twice per run, at most", { min: 0, max: 3, default: 0 }),
-    crashes: integer("crashes per run, at most, after which nodes restart; with their disks only in new clusters", {
+    crashes: integer("crashes per run, at most, after which nodes restart", {
       min: 0,
       max: 3,
       default: 0,
@@ -84,9 +87,17 @@ export default spec({
     const { polls, silentHeartbeats } = given;
     const options = { polls, silentHeartbeats, entriesPerMessageMax: given.batch, ...parts };
     const isLost = given.disks === "lost";
-    const members = given.begin === "new" ? nodesOf(nodes, options) : nodesInView1(nodes, options);
+    // A node of `nodesInView1` that has written nothing restarts as it began. That only fits a node that has done nothing either.
+    const needsPrefix = given.crashes > 0 && (!isLost || given.persistence !== "synchronous");
+    let beginning: Beginning<ViewstampedReplication> = { nodes: nodesOf(nodes, options) };
+    if (given.begin === "view 1") {
+      beginning = needsPrefix
+        ? afterTimeout(beginning.nodes, nodeId("n1"), "silence")
+        : { nodes: nodesInView1(nodes, options) };
+    }
     return cluster<ViewstampedReplication, Histories>({
-      nodes: isLost ? withoutDisks(members) : members,
+      ...beginning,
+      nodes: isLost ? withoutDisks(beginning.nodes) : beginning.nodes,
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
       faults: { crashStop: given.stops, crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: given.transferTimeouts },

@@ -14,7 +14,7 @@ import type { ReadHistory } from "../../shared/reads.ts";
 import { refinesTotalOrder } from "../../shared/refines-total-order.ts";
 import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
 import type { TotalOrderHistory } from "../../shared/total-order.ts";
-import { COMMITTED, COMPACTED, names, NEW, nodesOf, nodesWithLeader, TWO_LEADERS } from "../shared/nodes.ts";
+import { COMMITTED, COMPACTED, names, NEW, nodesOf, beginningWithLeader, TWO_LEADERS } from "../shared/nodes.ts";
 import {
   agreesWithLeader,
   epochOrder,
@@ -79,7 +79,7 @@ export default spec({
     }),
     losses: integer("lost messages per run, at most", { min: 0, max: 3, default: 0 }),
     duplications: integer("messages delivered twice per run, at most", { min: 0, max: 3, default: 0 }),
-    crashes: integer("crashes per run, at most; nodes restart from their disks. Not if the run begins with a leader", {
+    crashes: integer("crashes per run, at most; nodes restart from their disks", {
       min: 0,
       max: 3,
       default: 0,
@@ -105,10 +105,9 @@ export default spec({
       repeatsEpoch: given.repeatsEpoch,
     };
     return cluster<Zab, Histories>({
-      nodes:
-        given.begin === "leader"
-          ? nodesWithLeader(nodes, options)
-          : nodesOf(nodes, nodes.slice(-given.candidates), earlier, options),
+      ...(given.begin === "leader"
+        ? beginningWithLeader(nodes, options, given.crashes > 0)
+        : { nodes: nodesOf(nodes, nodes.slice(-given.candidates), earlier, options) }),
       network: { order: given.order, loss: given.losses, duplication: given.duplications },
       faults: { crashStop: given.stops, crashRecovery: given.crashes, duringFlush: given.duringFlush },
       timeouts: { silence: given.silences, heartbeat: given.heartbeats, transfer: given.transferTimeouts },

@@ -6,7 +6,8 @@ import type { NodeId, Plain } from "@quorate/core";
 import { zab, zabConfig } from "@quorate/core/zab";
 import type { Durable, Entry, Zab, ZabOptions } from "@quorate/core/zab";
 import type { Commitments } from "../../shared/log-histories.ts";
-import { running } from "../../shared/running.ts";
+import { afterTimeout, running } from "../../shared/running.ts";
+import type { Beginning } from "../../shared/running.ts";
 import { OTHER_CHUNKS, SNAPSHOT } from "./properties.ts";
 
 export type Nodes = { readonly [name: string]: ClusterNode<Zab> };
@@ -52,6 +53,16 @@ export function nodesOf(
 export function nodesWithLeader(nodes: readonly NodeId[], options: Omit<ZabOptions, "self" | "nodes"> = {}): Nodes {
   const last = nodes.at(-1) ?? nodeId("n1");
   return running(nodesOf(nodes, nodes, NEW, options), [{ node: last, input: { type: "timeout", timer: "heartbeat" } }]);
+}
+
+/** The options of a cluster that begins so. Nodes that restart need a prefix, see `running`. */
+export function beginningWithLeader(
+  nodes: readonly NodeId[],
+  options: Omit<ZabOptions, "self" | "nodes">,
+  restarts: boolean,
+): Beginning<Zab> {
+  if (!restarts) return { nodes: nodesWithLeader(nodes, options) };
+  return afterTimeout(nodesOf(nodes, nodes, NEW, options), nodes.at(-1) ?? nodeId("n1"), "heartbeat");
 }
 
 const transaction = (epoch: number, command: string): Entry => ({ type: "command", epoch, command });
