@@ -33,6 +33,15 @@ test.for([
 });
 
 test.for([
+  [{ crashStop: 0, crashRecovery: 0 }, 1],
+  [{ crashStop: 1 }, 0],
+  [{ crashRecovery: "unlimited" }, 0],
+] as const)("crashes during a flush are odd if there are no crashes: %j", ([budgets, sentences]) => {
+  const faults = { ...budgets, duringFlush: true };
+  expect(oddOptionsOf(countingCluster({ faults, persistence: "asynchronous" }))).toHaveLength(sentences);
+});
+
+test.for([
   ["recovery", 1, "none", 'Give it fairness: { restart: "weak" }.'],
   ["recovery", "unlimited", "strong", "Give it a number as faults.crashRecovery."],
   ["recovery", 1, "weak", null],

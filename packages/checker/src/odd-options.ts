@@ -15,6 +15,7 @@ export function oddOptionsOf(subject: Cluster | Model): readonly string[] {
     ...ignoringAfter("nodeSteps", subject.options.nodeSteps),
     ...comparingViews(subject.options.step),
     ...idleCrashes(subject.options),
+    ...idleFlushes(subject.options),
     ...endlessRecovery(subject.options),
     ...hiddenDeadlocks(subject.options),
   ];
@@ -67,6 +68,12 @@ function idleCrashes({ faults = {} }: Cluster["options"]): readonly string[] {
   const { mayCrash, crashStop = 0, crashRecovery = 0 } = faults;
   const isIdle = mayCrash?.length === 0 && (crashStop !== 0 || crashRecovery !== 0);
   return isIdle ? ["faults.mayCrash is empty, so no node crashes. Leave it out to let all of them crash."] : [];
+}
+
+function idleFlushes({ faults = {} }: Cluster["options"]): readonly string[] {
+  const { duringFlush, crashStop = 0, crashRecovery = 0 } = faults;
+  const isIdle = duringFlush === true && crashStop === 0 && crashRecovery === 0;
+  return isIdle ? ["faults.duringFlush has no effect, since the budgets for crashes are 0."] : [];
 }
 
 function endlessRecovery({ synchrony, faults, fairness, eventually, leadsTo }: Cluster["options"]): readonly string[] {
