@@ -39,6 +39,10 @@ export const list: Check = (value, place) => {
   if (!Array.isArray(value)) reject(place, value, "a list");
 };
 
+export const positive: Check = (value, place) => {
+  if (typeof value !== "number" || !Number.isInteger(value) || value < 1) reject(place, value, "an integer from 1 on");
+};
+
 /** How often something may happen. */
 export const budget: Check = (value, place) => {
   const isCount = typeof value === "number" && Number.isInteger(value) && value >= 0;

@@ -2,7 +2,7 @@
 
 import { nodeId } from "@quorate/core";
 import type { Effect, NodeId, Plain, Protocol, Receive, Request, Signature, State, Timeout } from "@quorate/core";
-import { anything, budget, each, fields, func, list, oneOf, yesOrNo } from "../options.ts";
+import { anything, budget, each, fields, func, list, oneOf, positive, yesOrNo } from "../options.ts";
 import type { Check } from "../options.ts";
 import { PROPERTY_CHECKS } from "../properties.ts";
 import type { Properties } from "../properties.ts";
@@ -185,6 +185,8 @@ export interface NodeView<S extends Signature> {
   readonly disk: S["durable"];
   /** The running timers. */
   readonly timers: readonly S["timer"][];
+  /** The number of writes and effects that wait for the disk. Only there with a slow disk and `unwrittenMax`. */
+  readonly unwritten?: number;
 }
 
 /** A state of the cluster, as properties see it. */
@@ -235,6 +237,11 @@ export interface ClusterOptions<S extends Signature, H extends { readonly [name:
    * `persisted` in the transition that writes to the disk, once for each flush, for its last step.
    */
   readonly persistence?: Persistence;
+  /**
+   * A constraint: at most so many writes and effects together wait for the disk of one node. A slow disk needs it if there is no end to what
+   * a node sends in the meantime, as with unlimited duplication or timeouts.
+   */
+  readonly unwrittenMax?: number;
   readonly fairness?: Fairness;
   readonly synchrony?: Synchrony<S>;
   readonly clients?: { readonly [name: string]: Client<S> };
@@ -310,6 +317,7 @@ const checkOptions = fields<Cluster["options"]>({
   }),
   timeouts: (value, place) => (typeof value === "object" ? each(budget) : budget)(value, place),
   persistence: oneOf("synchronous", "asynchronous", "group-commit"),
+  unwrittenMax: positive,
   fairness: fields<Fairness>({
     deliver: strength,
     persist: strength,

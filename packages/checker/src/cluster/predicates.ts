@@ -9,6 +9,7 @@ import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { Hasher } from "../values/hash.ts";
 import { hasPrefix } from "./prefix.ts";
 import type { ClusterSystem } from "./system.ts";
+import { constraintOf } from "./unwritten-max.ts";
 import { clusterView, givenParts } from "./view.ts";
 
 /** The properties of a cluster, and the abstract models that it refines. */
@@ -23,7 +24,7 @@ export function clusterPredicates(
   const view = (cursor: Cursor, readsWhole: () => boolean): ReturnType<typeof clusterView> =>
     clusterView(system, tuples, given, { recorder, cursor, readsWhole });
   return {
-    ...predicatesOf(options, options.constraint, recorder, system, hasher.fieldOrders, view),
+    ...predicatesOf(options, constraintOf(options), recorder, system, hasher.fieldOrders, view),
     refines: refinementsOf(
       options.refines,
       recorder,

@@ -33,6 +33,18 @@ function compare(subject: Cluster, sample: Sample): void {
   }
 }
 
+test("both explorers find the same with a bound on what waits for a slow disk", async () => {
+  const bounded = fc.record({
+    made: fc.constantFrom(...networks).chain(randomCluster),
+    persistence: fc.constantFrom("asynchronous", "group-commit"),
+    unwrittenMax: fc.integer({ min: 1, max: 3 }),
+  });
+  const agrees = fc.property(bounded, ({ made, ...disk }) => {
+    compare({ kind: "cluster", options: { ...made.subject().options, ...disk } }, new Sample());
+  });
+  await fc.assert(agrees, { numRuns: RUNS });
+});
+
 describe("the engine and the naive explorer find the same in random clusters", () => {
   const sample = new Sample();
   const agreeWith = (...some: Network[]) =>

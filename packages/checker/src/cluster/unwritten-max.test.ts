@@ -1,0 +1,67 @@
+import { nodeId } from "@quorate/core";
+import type { Protocol, Signature } from "@quorate/core";
+import { expect, test } from "vitest";
+import { pileText } from "../report/pile.ts";
+import { run } from "../run.ts";
+import { cluster } from "./cluster.ts";
+import type { ClusterOptions } from "./cluster.ts";
+
+interface Asking extends Signature {
+  readonly config: { readonly asks: boolean };
+  readonly durable: boolean;
+  readonly volatile: null;
+  readonly message: { readonly type: "set" | "ack" };
+}
+
+const send = (to: string, type: "set" | "ack") =>
+  ({ type: "send", to: nodeId(to), message: { type }, after: "durable" }) as const;
+
+/** Ada asks once. Bob writes a flag once, and answers each copy of the question. */
+const asking: Protocol<Asking> = {
+  name: "asking",
+  initial: () => false,
+  start: ({ asks }, durable) => ({ state: { durable, volatile: null }, effects: asks ? [send("bob", "set")] : [] }),
+  step: (_, state, input) =>
+    input.type === "receive" && input.message.type === "set"
+      ? { state: { ...state, durable: true }, effects: [send("ada", "ack")] }
+      : { state, effects: [] },
+};
+
+const pair = (options: Partial<ClusterOptions<Asking, Record<string, never>>>) =>
+  cluster<Asking, Record<string, never>>({
+    nodes: { ada: { protocol: asking, config: { asks: true } }, bob: { protocol: asking, config: { asks: false } } },
+    network: { duplication: "unlimited" },
+    persistence: "asynchronous",
+    ...options,
+  });
+
+test("without the bound the search has no end, and the report names the bound", async () => {
+  const { limit, pile } = await run(pair({}), { statesMax: 30 });
+  expect(limit).toBe("max-states");
+  expect(pile && pileText(pile)).toMatch(
+    /^Equal effects wait for the disk of bob, such as \d+ times send ack -> ada, .* unwrittenMax\.$/,
+  );
+});
+
+test.each([
+  // The start, one state for each number of waiting answers, and the end. The write counts too.
+  [1, 1],
+  [2, 3],
+  [4, 5],
+])("with a bound of %i there are %i states, and the report tells of the constraint", async (unwrittenMax, distinct) => {
+  expect(await run(pair({ unwrittenMax }))).toMatchObject({ verdict: "holds", distinct, isConstrained: true });
+});
+
+test("the spec's own constraint applies too, and sees the number", async () => {
+  const subject = pair({ unwrittenMax: 4, constraint: (s) => s.node("bob").unwritten !== 3 });
+  expect((await run(subject)).distinct).toBe(3);
+});
+
+test("a disk that takes no time needs no bound", async () => {
+  const result = await run(pair({ unwrittenMax: 1, persistence: "synchronous" }));
+  expect(result).toMatchObject({ distinct: 2, isConstrained: false });
+});
+
+test.each([0, 1.5, "2"])("%j is refused", (max) => {
+  expect(() => pair({ unwrittenMax: max as number })).toThrow(/unwrittenMax.*an integer from 1 on/);
+});
