@@ -5,20 +5,17 @@ import type { NodeView } from "./cluster.ts";
 import { diskOf } from "./local.ts";
 import type { Local } from "./local.ts";
 import type { Outcomes } from "./outcomes.ts";
-import { unwrittenIn } from "./unwritten-max.ts";
 
 /** Nodes as properties see them, created once for each local state. */
 export class NodeViews {
   readonly #names: readonly string[];
   readonly #outcomes: Outcomes;
-  readonly #showsUnwritten: boolean;
   /** By node and local state. */
   readonly #views: NodeView<Signature>[][];
 
-  constructor(names: readonly string[], outcomes: Outcomes, showsUnwritten = false) {
+  constructor(names: readonly string[], outcomes: Outcomes) {
     this.#names = names;
     this.#outcomes = outcomes;
-    this.#showsUnwritten = showsUnwritten;
     this.#views = names.map(() => []);
   }
 
@@ -28,11 +25,10 @@ export class NodeViews {
     if (known !== undefined) return known;
     const state = this.#outcomes.locals[node]?.value(local) as Local;
     const id = nodeId(this.#names[node] ?? "");
-    const more = this.#showsUnwritten ? { unwritten: unwrittenIn(state) } : {};
     const view: NodeView<Signature> =
       state.status === "up"
-        ? { id, up: true, state: state.memory, disk: diskOf(state), timers: state.timers, ...more }
-        : { id, up: false, state: null, disk: state.disk, timers: [], ...more };
+        ? { id, up: true, state: state.memory, disk: diskOf(state), timers: state.timers }
+        : { id, up: false, state: null, disk: state.disk, timers: [] };
     // The state and the disk are frozen already, and are skipped.
     views[local] = deepFreeze(view, { state: view.state, disk: diskOf(state) });
     return view;

@@ -63,7 +63,6 @@ import { NONE, SuccessorWriter } from "./successors.ts";
 import { SynchronousPhase } from "./synchronous-phase.ts";
 import { Clocks } from "./synchrony.ts";
 import { timersSet } from "./timers.ts";
-import { unwrittenMaxOf } from "./unwritten-max.ts";
 import type { ClusterLayout } from "./successors.ts";
 
 // Long for a reason: it has everything that can happen in a cluster side by side.
@@ -134,7 +133,7 @@ export class ClusterSystem implements System, ClusterLayout {
     this.nodeNames = Object.keys(options.nodes);
     const breaks: StepJudge = (node, before, after) => nodeSteps.isBroken(node, before, after);
     this.outcomes = new Outcomes(options, hasher, breaks, checksPurity);
-    this.nodeViews = new NodeViews(this.nodeNames, this.outcomes, unwrittenMaxOf(options) !== null);
+    this.nodeViews = new NodeViews(this.nodeNames, this.outcomes);
     const nodeSteps = new NodeSteps(options.nodeSteps, this.nodeViews, hasher.fieldOrders, hasher.missingFields);
     this.nodeStep = nodeSteps.predicates(this.nodeNames.length, this.from, this.to);
     this.#hasher = hasher;

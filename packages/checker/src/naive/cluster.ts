@@ -614,11 +614,9 @@ export function naiveCluster(
     isOutOfBudget,
     heldBack,
     hasPrefix: (options.prefix ?? []).length > 0,
-    view: (state) => viewOf(ids, state, asynchronous && options.unwrittenMax !== undefined),
+    view: (state) => viewOf(ids, state),
     properties: { ...options, step: { ...options.step, ...overCluster(options.nodeSteps ?? {}) } },
-    constraint: (view) =>
-      view.nodes.every(({ unwritten = 0 }) => unwritten <= (options.unwrittenMax ?? 0)) &&
-      (options.constraint?.(view) ?? true),
+    constraint: options.constraint ?? (() => true),
     deadlock: options.deadlock ?? "allowed",
   };
 }
@@ -645,15 +643,13 @@ function goesAtOnce(effect: Effect<Signature>): boolean {
   return !waitsForDisk(effect);
 }
 
-function viewOf(ids: readonly string[], state: State, showsUnwritten: boolean): View {
+function viewOf(ids: readonly string[], state: State): View {
   const nodes = ids.map((id): NodeView<Signature> => {
     const now = state.nodes[id];
     if (now === undefined) throw new Error(`There is no node ${id}.`);
-    const waiting = now.status === "up" ? now.unwritten.flatMap((step) => [step, ...step.effects]) : [];
-    const always = { id: nodeId(id), disk: now.disk, ...(showsUnwritten ? { unwritten: waiting.length } : {}) };
     return now.status === "up"
-      ? { ...always, up: true, state: now.memory, timers: now.timers }
-      : { ...always, up: false, state: null, timers: [] };
+      ? { id: nodeId(id), up: true, state: now.memory, disk: now.disk, timers: now.timers }
+      : { id: nodeId(id), up: false, state: null, disk: now.disk, timers: [] };
   });
   return {
     nodes,
