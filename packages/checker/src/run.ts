@@ -167,8 +167,10 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     share === undefined ? null : new SharedSearch(explorer, share, limits.statesExpected, system.fieldOrders);
   const checkpoints =
     checkpoint === undefined ? null : withCheckpoint(() => new Checkpoints(checkpoint, explored, explorer));
+  const hasUnwrittenMax = subject.kind === "cluster" && subject.options.unwrittenMax !== undefined;
   const progress = (): Progress => {
-    const pile = explorer.done && explorer.ending?.type !== "limit" ? null : pileIn(explorer.latest ?? {});
+    const pile =
+      explorer.done && explorer.ending?.type !== "limit" ? null : pileIn(explorer.latest ?? {}, hasUnwrittenMax);
     return {
       generated: explorer.generated,
       distinct: explorer.distinct,
@@ -265,7 +267,8 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     disk?.close();
   }
   if (explorer.depth === 0 && explorer.ending === null) {
-    const why = explorer.generated === 0 ? "it has no initial state" : "its constraint excludes every initial state";
+    const bound = hasUnwrittenMax ? "constraint or unwrittenMax" : "constraint";
+    const why = explorer.generated === 0 ? "it has no initial state" : `its ${bound} excludes every initial state`;
     throw new SubjectError(`${why}, so no property would be checked`, false);
   }
   // One of several searches has not seen everything that nodes do, so it can't judge this.

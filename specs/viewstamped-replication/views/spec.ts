@@ -87,7 +87,8 @@ export default spec({
     const { polls, silentHeartbeats } = given;
     const options = { polls, silentHeartbeats, entriesPerMessageMax: given.batch, ...parts };
     const isLost = given.disks === "lost";
-    // A node of `nodesInView1` that has written nothing restarts as it began. That only fits a node that has done nothing either.
+    // A node of `nodesInView1` restarts as it began, unless `withoutDisks` sees that it has written. That is only right if disks are lost,
+    // and a node writes before it does anything else.
     const needsPrefix = given.crashes > 0 && (!isLost || given.persistence !== "synchronous");
     let beginning: Beginning<ViewstampedReplication> = { nodes: nodesOf(nodes, options) };
     if (given.begin === "view 1") {

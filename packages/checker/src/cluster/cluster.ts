@@ -185,8 +185,6 @@ export interface NodeView<S extends Signature> {
   readonly disk: S["durable"];
   /** The running timers. */
   readonly timers: readonly S["timer"][];
-  /** The number of writes and effects that wait for the disk. Only there with a slow disk and `unwrittenMax`. */
-  readonly unwritten?: number;
 }
 
 /** A state of the cluster, as properties see it. */
@@ -239,7 +237,8 @@ export interface ClusterOptions<S extends Signature, H extends { readonly [name:
   readonly persistence?: Persistence;
   /**
    * A constraint: at most so many writes and effects together wait for the disk of one node. A slow disk needs it if there is no end to what
-   * a node sends in the meantime, as with unlimited duplication or timeouts.
+   * a node sends in the meantime, as with unlimited duplication or timeouts. It has to allow for one write and all effects of a step, or
+   * the search ends at that step.
    */
   readonly unwrittenMax?: number;
   readonly fairness?: Fairness;

@@ -9,7 +9,7 @@ import type { RefinementPredicate } from "../refinement/predicates.ts";
 import type { Hasher } from "../values/hash.ts";
 import { hasPrefix } from "./prefix.ts";
 import type { ClusterSystem } from "./system.ts";
-import { constraintOf } from "./unwritten-max.ts";
+import { withUnwrittenMax } from "./unwritten-max.ts";
 import { clusterView, givenParts } from "./view.ts";
 
 /** The properties of a cluster, and the abstract models that it refines. */
@@ -23,8 +23,10 @@ export function clusterPredicates(
   const { options } = system;
   const view = (cursor: Cursor, readsWhole: () => boolean): ReturnType<typeof clusterView> =>
     clusterView(system, tuples, given, { recorder, cursor, readsWhole });
+  const predicates = predicatesOf(options, options.constraint, recorder, system, hasher.fieldOrders, view);
   return {
-    ...predicatesOf(options, constraintOf(options), recorder, system, hasher.fieldOrders, view),
+    ...predicates,
+    constraint: withUnwrittenMax(system, predicates.constraint),
     refines: refinementsOf(
       options.refines,
       recorder,

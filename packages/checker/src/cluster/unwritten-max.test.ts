@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { pileText } from "../report/pile.ts";
 import { run } from "../run.ts";
 import { cluster } from "./cluster.ts";
-import type { ClusterOptions } from "./cluster.ts";
+import type { ClusterOptions, NodeView } from "./cluster.ts";
 
 interface Asking extends Signature {
   readonly config: { readonly asks: boolean };
@@ -39,7 +39,7 @@ test("without the bound the search has no end, and the report names the bound", 
   const { limit, pile } = await run(pair({}), { statesMax: 30 });
   expect(limit).toBe("max-states");
   expect(pile && pileText(pile)).toMatch(
-    /^Equal effects wait for the disk of bob, such as \d+ times send ack -> ada, .* unwrittenMax\.$/,
+    /^Equal writes or effects wait for the disk of bob, such as \d+ times send ack -> ada, .* unwrittenMax\.$/,
   );
 });
 
@@ -52,9 +52,31 @@ test.each([
   expect(await run(pair({ unwrittenMax }))).toMatchObject({ verdict: "holds", distinct, isConstrained: true });
 });
 
-test("the spec's own constraint applies too, and sees the number", async () => {
-  const subject = pair({ unwrittenMax: 4, constraint: (s) => s.node("bob").unwritten !== 3 });
-  expect((await run(subject)).distinct).toBe(3);
+test("the spec's own constraint applies too", async () => {
+  expect((await run(pair({ unwrittenMax: 4, constraint: (s) => !s.node("bob").disk }))).distinct).toBe(4);
+});
+
+test("a step that only adds a waiting answer is still no change of its node", async () => {
+  const changes = (a: NodeView<Asking>, b: NodeView<Asking>) =>
+    a.state?.durable !== b.state?.durable || a.disk !== b.disk;
+  expect((await run(pair({ unwrittenMax: 4, nodeSteps: { changes } }))).verdict).toBe("holds");
+});
+
+test("it also bounds the search for messages to forge", async () => {
+  expect((await run(pair({ unwrittenMax: 4, faults: { byzantine: ["ada"] } }))).verdict).toBe("holds");
+});
+
+test("a pile is of writes too, and none is told of once they are bounded", async () => {
+  const step: typeof asking.step = (_, state, { type }) => ({
+    state: type === "receive" ? { ...state, durable: !state.durable } : state,
+    effects: [],
+  });
+  const nodes = {
+    ada: { protocol: asking, config: { asks: true } },
+    bob: { protocol: { ...asking, step }, config: { asks: false } },
+  };
+  const pileWith = async (options = {}) => (await run(pair({ nodes, ...options }), { statesMax: 300 })).pile;
+  expect([(await pileWith())?.waitsAt, await pileWith({ unwrittenMax: 1_000 })]).toEqual(["bob", undefined]);
 });
 
 test("a disk that takes no time needs no bound", async () => {

@@ -617,6 +617,10 @@ export function naiveCluster(
     view: (state) => viewOf(ids, state),
     properties: { ...options, step: { ...options.step, ...overCluster(options.nodeSteps ?? {}) } },
     constraint: options.constraint ?? (() => true),
+    isWithinBounds: (state) =>
+      Object.values(state.nodes)
+        .map((now) => (now.status === "up" ? now.unwritten.flatMap((step) => [step, ...step.effects]) : []))
+        .every((waiting) => waiting.length <= (options.unwrittenMax ?? Infinity)),
     deadlock: options.deadlock ?? "allowed",
   };
 }

@@ -31,6 +31,8 @@ export interface NaiveSystem<S, View> {
   view(state: S): View;
   readonly properties: Properties<View>;
   constraint(state: View): boolean;
+  /** A further constraint, on what views don't show. */
+  isWithinBounds?(state: S): boolean;
   /** Whether the initial states are in the middle of a run, so that an abstract model need not begin in them. */
   readonly hasPrefix?: boolean;
   readonly deadlock: "forbidden" | "allowed";
@@ -102,7 +104,7 @@ export function naiveExplore<S, View>(
   const visit = (state: S, next: S[]): string | null => {
     generated++;
     const view = system.view(state);
-    const within = system.constraint(view);
+    const within = system.isWithinBounds?.(state) !== false && system.constraint(view);
     if (!within) isConstrained = true;
     const encoding = encode(state);
     if (visited.has(encoding)) return null;

@@ -106,7 +106,7 @@ function graphOf<S, View>(system: NaiveSystem<S, View>, most: number): Graph<Vie
   const states: S[] = [];
   const numbers = new Map<string, number>();
   const numberOf = (state: S): number => {
-    if (!system.constraint(system.view(state))) return -1;
+    if (system.isWithinBounds?.(state) === false || !system.constraint(system.view(state))) return -1;
     const known = numbers.get(encode(state)) ?? states.push(state) - 1;
     numbers.set(encode(state), known);
     return known;

@@ -1,4 +1,4 @@
-/** Whether equal messages pile up in the network, or equal effects before a slow disk. Then a search may have no end, however few different messages there are. */
+/** Whether equal messages pile up in the network, or equal writes or effects before a slow disk. Then a search may have no end, however few different messages there are. */
 
 import { isRecord } from "@quorate/core";
 import type { Plain } from "@quorate/core";
@@ -10,16 +10,18 @@ export interface Pile {
   /** The message of which most copies are in flight, as in traces. */
   readonly message: string;
   readonly copies: number;
-  /** Set if it is an effect, whose copies wait for the disk of this node. */
+  /** Set if it is a write or an effect, whose copies wait for the disk of this node. */
   readonly waitsAt?: string;
 }
 
 /** Fewer copies are usual where a message is repeated now and then. */
 const COPIES_MIN = 10;
 
-export function pileIn({ network, nodes }: StateDescription): Pile | null {
-  for (const [waitsAt, node] of Object.entries(isRecord(nodes) ? nodes : {})) {
-    const pile = pileOf(listAt(node, "unwritten").flatMap((step) => listAt(step, "effects")));
+/** @param areDisksBounded whether nothing can pile up before a disk, because of `unwrittenMax` */
+export function pileIn({ network, nodes }: StateDescription, areDisksBounded = false): Pile | null {
+  for (const [waitsAt, node] of Object.entries(isRecord(nodes) && !areDisksBounded ? nodes : {})) {
+    const steps = listAt(node, "unwritten");
+    const pile = pileOf(steps.flatMap((step) => listAt(step, "effects"))) ?? pileOf(steps);
     if (pile !== null) return { ...pile, waitsAt };
   }
   return network !== undefined && isArray(network) ? pileOf(network) : null;
@@ -44,7 +46,7 @@ function pileOf(items: readonly Plain[]): Pile | null {
 export function pileText({ message, copies, waitsAt }: Pile): string {
   if (waitsAt !== undefined) {
     return (
-      `Equal effects wait for the disk of ${waitsAt}, such as ${copies} times ${message}, so the search may have no end. ` +
+      `Equal writes or effects wait for the disk of ${waitsAt}, such as ${copies} times ${message}, so the search may have no end. ` +
       "Bound them with the cluster's unwrittenMax."
     );
   }
