@@ -12,6 +12,5 @@ test.each([
   [views, { disks: "lost", clients: 1, persistence: "asynchronous" }],
 ])("a spec that begins with a leader lets nodes restart from their disks: %#", async (spec, given) => {
   const subject = spec.build(setting(spec, null, "", { crashes: 1, ...given }).parameters);
-  const { properties } = await run(subject, { depthMax: 6 });
-  expect(properties.filter(({ verdict }) => verdict === "violated")).toEqual([]);
+  expect(await run(subject, { depthMax: 6 })).toMatchObject({ verdict: "incomplete", limit: "max-depth", depth: 6 });
 });

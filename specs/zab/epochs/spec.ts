@@ -14,7 +14,7 @@ import type { ReadHistory } from "../../shared/reads.ts";
 import { refinesTotalOrder } from "../../shared/refines-total-order.ts";
 import { totalOrderAlways, totalOrderObserver } from "../../shared/total-order.ts";
 import type { TotalOrderHistory } from "../../shared/total-order.ts";
-import { COMMITTED, COMPACTED, names, NEW, nodesOf, beginningWithLeader, TWO_LEADERS } from "../shared/nodes.ts";
+import { beginningWithLeader, COMMITTED, COMPACTED, names, NEW, nodesOf, TWO_LEADERS } from "../shared/nodes.ts";
 import {
   agreesWithLeader,
   epochOrder,

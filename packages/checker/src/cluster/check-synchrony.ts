@@ -1,17 +1,12 @@
 import type { Signature } from "@quorate/core";
 import { didYouMean } from "@quorate/core/words";
-import { each, fields, oneOf, yesOrNo } from "../options.ts";
+import { each, fields, oneOf, positive, yesOrNo } from "../options.ts";
 import type { Check } from "../options.ts";
 import type { Cluster, Synchrony } from "./cluster.ts";
 
-const length: Check = (value, place) => {
-  if (typeof value === "number" && Number.isInteger(value) && value > 0) return;
-  throw new TypeError(`${place} is ${JSON.stringify(value)}, and should be an integer from 1 on`);
-};
-
 export const synchronyFields: Check = fields<Synchrony<Signature>>({
-  timers: each(length),
-  timersAt: each(each(length)),
+  timers: each(positive),
+  timersAt: each(each(positive)),
   simultaneous: yesOrNo,
   since: oneOf("sometime", "recovery", "start"),
   phases: oneOf("any", "equal"),

@@ -236,9 +236,9 @@ export interface ClusterOptions<S extends Signature, H extends { readonly [name:
    */
   readonly persistence?: Persistence;
   /**
-   * A constraint: at most so many writes and effects together wait for the disk of one node. A slow disk needs it if there is no end to what
-   * a node sends in the meantime, as with unlimited duplication or timeouts. It has to allow for one write and all effects of a step, or
-   * the search ends at that step.
+   * A constraint on the number of writes and effects that wait for the disk of one node. A slow disk needs it if a node can send without
+   * end while it writes, as with unlimited duplication or timeouts. It has to allow for one write and all effects of a step, or the
+   * search ends at that step.
    */
   readonly unwrittenMax?: number;
   readonly fairness?: Fairness;

@@ -109,7 +109,7 @@ function* sentWithoutFaults(
   expandedMax: number,
 ): Generator<void, readonly Envelope<Signature>[]> {
   const { nodes, clients = {}, observers = {}, timeouts = "unlimited", synchrony, constraint } = options;
-  const { persistence = "synchronous", unwrittenMax } = options;
+  const { persistence = "synchronous" } = options;
   const { order = "none", cut = [], consumes = false } = network ?? {};
   const isBounded = constraint === undefined ? {} : { constraint };
   const isTimed = synchrony === undefined ? {} : { synchrony };
@@ -124,7 +124,6 @@ function* sentWithoutFaults(
         persistence,
         network: { order, cut, consumes },
         ...isBounded,
-        ...(unwrittenMax === undefined ? {} : { unwrittenMax }),
         ...isTimed,
       },
     },

@@ -11,6 +11,7 @@ interface Asking extends Signature {
   readonly durable: boolean;
   readonly volatile: null;
   readonly message: { readonly type: "set" | "ack" };
+  readonly timer: "again";
 }
 
 const send = (to: string, type: "set" | "ack") =>
@@ -27,9 +28,14 @@ const asking: Protocol<Asking> = {
       : { state, effects: [] },
 };
 
+const nodesWith = (bob: Protocol<Asking>) => ({
+  ada: { protocol: asking, config: { asks: true } },
+  bob: { protocol: bob, config: { asks: false } },
+});
+
 const pair = (options: Partial<ClusterOptions<Asking, Record<string, never>>>) =>
   cluster<Asking, Record<string, never>>({
-    nodes: { ada: { protocol: asking, config: { asks: true } }, bob: { protocol: asking, config: { asks: false } } },
+    nodes: nodesWith(asking),
     network: { duplication: "unlimited" },
     persistence: "asynchronous",
     ...options,
@@ -62,8 +68,26 @@ test("a step that only adds a waiting answer is still no change of its node", as
   expect((await run(pair({ unwrittenMax: 4, nodeSteps: { changes } }))).verdict).toBe("holds");
 });
 
-test("it also bounds the search for messages to forge", async () => {
-  expect((await run(pair({ unwrittenMax: 4, faults: { byzantine: ["ada"] } }))).verdict).toBe("holds");
+test("messages are forged although the queue would have no end without the bound", async () => {
+  const again = { type: "setTimer", timer: "again" } as const;
+  const writing: Protocol<Asking> = {
+    ...asking,
+    start: (_, durable) => ({ state: { durable, volatile: null }, effects: [again] }),
+    step: (_, state, { type }) =>
+      type === "timeout" ? { state: { ...state, durable: !state.durable }, effects: [again] } : { state, effects: [] },
+  };
+  const subject = pair({ nodes: nodesWith(writing), unwrittenMax: 4, faults: { byzantine: ["ada"] } });
+  expect((await run(subject)).verdict).toBe("holds");
+});
+
+test("a bound that no start keeps is an error that names it", async () => {
+  const start: typeof asking.start = () => ({
+    state: { durable: true, volatile: null },
+    effects: [send("ada", "ack")],
+  });
+  await expect(run(pair({ nodes: nodesWith({ ...asking, start }), unwrittenMax: 1 }))).rejects.toThrow(
+    "its constraint or unwrittenMax excludes every initial state",
+  );
 });
 
 test("a pile is of writes too, and none is told of once they are bounded", async () => {
@@ -71,10 +95,7 @@ test("a pile is of writes too, and none is told of once they are bounded", async
     state: type === "receive" ? { ...state, durable: !state.durable } : state,
     effects: [],
   });
-  const nodes = {
-    ada: { protocol: asking, config: { asks: true } },
-    bob: { protocol: { ...asking, step }, config: { asks: false } },
-  };
+  const nodes = nodesWith({ ...asking, step });
   const pileWith = async (options = {}) => (await run(pair({ nodes, ...options }), { statesMax: 300 })).pile;
   expect([(await pileWith())?.waitsAt, await pileWith({ unwrittenMax: 1_000 })]).toEqual(["bob", undefined]);
 });

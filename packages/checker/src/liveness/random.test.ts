@@ -33,8 +33,10 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
       })
       .chain(randomCluster),
     runsTable,
-    async ({ subject }, table) => {
-      await sample.compare(withRuns(subject(), table), STATES_MAX);
+    fc.constantFrom({}, {}, { unwrittenMax: 1 }, { unwrittenMax: 2 }),
+    async ({ subject }, table, bound) => {
+      const options = { ...subject().options, ...bound };
+      await sample.compare(withRuns({ kind: "cluster", options }, table), STATES_MAX);
     },
   );
   await assertUntilEnough(property, 200, (samples) => {

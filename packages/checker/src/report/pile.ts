@@ -1,4 +1,7 @@
-/** Whether equal messages pile up in the network, or equal writes or effects before a slow disk. Then a search may have no end, however few different messages there are. */
+/**
+ * Whether equal messages pile up in the network, or equal writes or effects before a slow disk. Then a search may have no end, however few
+ * different messages there are.
+ */
 
 import { isRecord } from "@quorate/core";
 import type { Plain } from "@quorate/core";

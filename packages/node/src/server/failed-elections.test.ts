@@ -51,7 +51,7 @@ describe("the stretch", () => {
     expect([false, true, false, false, true].map((isHeard) => nextTerm(1_000, isHeard))).toEqual([1, 1, 1, 1, 2]);
   });
 
-  test("begins anew after failures of 24 election timeouts", () => {
+  test("begins again after failures of 24 election timeouts", () => {
     const { nextTerm } = stretchedMember();
     expect(Array.from({ length: 7 }, () => nextTerm(4_000))).toEqual([4, 4, 4, 1, 1, 2, 4]);
   });
@@ -117,7 +117,7 @@ describe("after elections have failed for a while, Raft without pre-votes gets a
   type Cut = (odd: NodeId, from: NodeId, to: NodeId) => boolean;
   test.each<[string, Cut]>([
     ["if only one member reaches the others", (odd, from, to) => from !== odd && to !== odd],
-    ["if one member hears nobody", (odd, _, to) => to === odd],
+    ["if one member gets no messages", (odd, _, to) => to === odd],
   ])("%s", async (_, isCut) => {
     for (const seed of [1, 2, 3, 4]) {
       const members = new TimedMembers(raftRunnable, { size: 5, roundTripMs: 2, seed, asksBeforeElection: false });

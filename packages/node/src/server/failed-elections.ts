@@ -10,8 +10,8 @@ import type { Clock } from "../shell/clock.ts";
 export const STRETCH_MAX = 4;
 
 /**
- * After failures of so many election timeouts, the timers have their usual lengths again. Otherwise a member that keeps them, and can't
- * win, would always be first: one that hears nobody, or runs an earlier version.
+ * After failures of this number of election timeouts, the timers have their usual lengths again. Otherwise a member that keeps them, and can't
+ * win, would always be first: one that gets no messages, or runs an earlier version.
  */
 const FAILED_MAX = 24;
 

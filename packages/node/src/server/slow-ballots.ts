@@ -92,7 +92,7 @@ export class SlowBallots<S extends Signature> {
       this.#tries += 1;
       return false;
     }
-    // No such timer runs for three election timeouts, times the stretch, so the protocol has stopped it since.
+    // No such timer runs this long, even if it is stretched, so the protocol has stopped it since.
     const from = wait !== null && now - wait.last < 3 * STRETCH_MAX * electionMs ? wait.from : now;
     if (now - from >= WAIT_MAX * 2 ** this.#fullWaits * electionMs) {
       this.#fullWaits += 1;

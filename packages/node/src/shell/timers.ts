@@ -1,9 +1,8 @@
 /** The protocol's timers: their lengths, and which are due. */
 
 /**
- * How long a timer runs, in milliseconds: any time from `minMs` to `maxMs`, chosen each time it is set, and then multiplied by
- * `stretch`. The first wait for a leader
- * after a start may be shorter: see `endWaiting` and `shorten`.
+ * How long a timer runs, in milliseconds: any time from `minMs` to `maxMs`, chosen each time it is set. The shell's `stretch` can
+ * make it longer. The first wait for a leader after a start may be shorter: see `endWaiting` and `shorten`.
  *
  * A timer that `counts` measures time for the protocol by how often it fires. After a pause it fires as often as it would have,
  * but at most `missedMax` times, and before the protocol receives anything else.
