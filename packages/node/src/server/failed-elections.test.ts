@@ -8,8 +8,10 @@ import type { Runnable } from "../protocols/index.ts";
 import { raftRunnable } from "../protocols/raft.ts";
 import { TimedMembers } from "../protocols/testing/timed-members.ts";
 import { viewstampedReplicationRunnable } from "../protocols/viewstamped-replication.ts";
+import { zabRunnable } from "../protocols/zab.ts";
 import { FakeClock } from "../shell/fake-clock.ts";
 import { FailedElections } from "./failed-elections.ts";
+import { wholeMembers } from "./testing/members-rig.ts";
 import { put } from "./testing/replication-rig.ts";
 import { Trio } from "./testing/trio-rig.ts";
 
@@ -18,7 +20,8 @@ describe("the stretch", () => {
 
   function member() {
     const clock = new FakeClock();
-    const elections = new FailedElections(1_000, clock);
+    const told: number[] = [];
+    const elections = new FailedElections(1_000, clock, (stretch) => told.push(stretch));
     let view = { leader: null as NodeId | null, term: 1, commitIndex: 0 };
     /** After `ms`, the view changes. Returns the stretch then. */
     const after = (ms: number, change: Partial<typeof view> = {}): number => {
@@ -32,7 +35,7 @@ describe("the stretch", () => {
       if (isHeard) elections.onHeard();
       return after(ms, { term: view.term + 1, leader: null });
     };
-    return { after, nextTerm };
+    return { after, nextTerm, told };
   }
 
   function stretchedMember() {
@@ -60,6 +63,13 @@ describe("the stretch", () => {
     const { after, nextTerm } = stretchedMember();
     expect([after(0, { commitIndex: 1 }), after(0, { leader }), after(0, { commitIndex: 2 })]).toEqual([4, 4, 1]);
     expect([nextTerm(1_000), nextTerm(1_000), nextTerm(1_000)]).toEqual([1, 1, 2]);
+  });
+
+  test("is told each time that it changes", () => {
+    const { after, nextTerm, told } = stretchedMember();
+    for (let term = 0; term < 6; term++) nextTerm(4_000);
+    after(0, { leader, commitIndex: 1 });
+    expect(told).toEqual([2, 4, 1, 2, 1]);
   });
 
   test("ends once a leader has lasted, if nothing is written", () => {
@@ -112,6 +122,19 @@ function testSlowElections<S extends Signature>(runnable: Runnable<S>): void {
 }
 
 for (const name of ["raft", "multi-paxos", "viewstamped-replication", "zab"]) protocols.get(name)?.(testSlowElections);
+
+test("a member's events tell of the stretch, and of its end", async () => {
+  const told: number[] = [];
+  const { trio } = wholeMembers(zabRunnable, Infinity, 2 ** 31, { onStretch: (stretch) => told.push(stretch) });
+  onTestFinished(() => trio.stop());
+  const [leader] = await trio.led();
+  await trio.pass(1_000);
+  expect(told).toEqual([]);
+  [trio.flushMs, trio.cutOff] = [800, leader];
+  await trio.pass(30_000);
+  expect(told[0]).toBeGreaterThan(1);
+  expect(told.at(-1)).toBe(1);
+});
 
 describe("after elections have failed for a while, Raft without pre-votes gets a leader", () => {
   type Cut = (odd: NodeId, from: NodeId, to: NodeId) => boolean;

@@ -35,13 +35,16 @@ type Election = {
 export class FailedElections {
   readonly #electionMs: number;
   readonly #clock: Pick<Clock, "now">;
+  readonly #onStretch: (stretch: number) => void;
   #election: Election | null = null;
   /** The time that the failed elections in a row have taken. */
   #failedMs = 0;
 
-  constructor(electionMs: number, clock: Pick<Clock, "now">) {
+  /** @param onStretch called with each new value of `stretch` */
+  constructor(electionMs: number, clock: Pick<Clock, "now">, onStretch: (stretch: number) => void) {
     this.#electionMs = electionMs;
     this.#clock = clock;
+    this.#onStretch = onStretch;
   }
 
   /** The factor for a timer that is set now. It is still 1 after a single failure, as by split votes. Each further one can double it. */
@@ -63,16 +66,25 @@ export class FailedElections {
     if (view.leader === null) return void (election.ledAt = null);
     const now = this.#clock.now();
     election.ledAt ??= now;
-    if (view.commitIndex !== before.commitIndex || now - election.ledAt >= LEADER_LASTS * this.#timeoutMs)
-      [this.#election, this.#failedMs] = [null, 0];
+    if (view.commitIndex === before.commitIndex && now - election.ledAt < LEADER_LASTS * this.#timeoutMs) return;
+    this.#election = null;
+    this.#setFailedMs(0);
   }
 
   #onNewTerm(): void {
     const now = this.#clock.now();
     // More time does not help a member that is alone, and would delay the election once the others are back.
-    if (this.#election?.isHeard === true) this.#failedMs += Math.min(now - this.#election.begunAt, this.#timeoutMs);
-    if (this.#failedMs >= FAILED_MAX * this.#electionMs) this.#failedMs = 0;
+    if (this.#election?.isHeard === true) {
+      const failedMs = this.#failedMs + Math.min(now - this.#election.begunAt, this.#timeoutMs);
+      this.#setFailedMs(failedMs < FAILED_MAX * this.#electionMs ? failedMs : 0);
+    }
     this.#election = { begunAt: now, isHeard: false, ledAt: null };
+  }
+
+  #setFailedMs(ms: number): void {
+    const before = this.stretch;
+    this.#failedMs = ms;
+    if (this.stretch !== before) this.#onStretch(this.stretch);
   }
 
   get #timeoutMs(): number {

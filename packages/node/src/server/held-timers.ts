@@ -12,6 +12,7 @@ import type { StalledSnapshotOptions } from "./stalled-snapshot.ts";
 export type HeldTimersOptions<S extends Signature> = StalledSnapshotOptions<S> &
   Pick<SlowBallotsOptions<S>, "lines" | "tellSlow"> & {
     readonly runnable: Pick<Runnable<S>, "ballots" | "takeover" | "stretchesTimers">;
+    readonly onStretch: (stretch: number) => void;
   };
 
 export class HeldTimers<S extends Signature> {
@@ -22,12 +23,12 @@ export class HeldTimers<S extends Signature> {
   readonly #snapshot: StalledSnapshot<S>;
   readonly #heartbeats: QueuedHeartbeats<S> | null;
 
-  constructor({ runnable, setup, clock, lines, tellSlow }: HeldTimersOptions<S>) {
+  constructor({ runnable, setup, clock, lines, tellSlow, onStretch }: HeldTimersOptions<S>) {
     const { ballots, takeover } = runnable;
     const { heartbeatMs, electionMs } = setup;
     this.ballots =
       ballots === undefined ? null : new SlowBallots({ ballots, lines, heartbeatMs, electionMs, clock, tellSlow });
-    this.elections = runnable.stretchesTimers === true ? new FailedElections(electionMs, clock) : null;
+    this.elections = runnable.stretchesTimers === true ? new FailedElections(electionMs, clock, onStretch) : null;
     this.#snapshot = new StalledSnapshot({ runnable, setup, clock });
     this.#heartbeats = takeover === undefined ? null : new QueuedHeartbeats({ takeover, setup, lines, clock });
   }

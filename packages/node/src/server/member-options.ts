@@ -38,6 +38,8 @@ export type MemberEvents = {
   onWriteRefused?(shortage: PassingShortage, limit?: "leases"): void;
   /** A message had to wait: see `HeldMessages`. Optional, as above. */
   onMessageHeld?(): void;
+  /** The timers are now this many times as long as usual: see `FailedElections`. Optional, as above. */
+  onStretch?(stretch: number): void;
   /** An input that no correct member of this version sends. */
   onStrange(what: string, details: { readonly [name: string]: Plain }): void;
   /** An error after which the member tries again by itself. */

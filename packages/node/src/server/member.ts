@@ -456,6 +456,7 @@ export class Member implements Backend {
       onRestored: () => this.#lessor.onRestored(),
       onApplyFailed: (index, command, error) => events.onApplyFailed?.(index, command, error),
       onMessageHeld: () => events.onMessageHeld?.(),
+      onStretch: (stretch) => events.onStretch?.(stretch),
       onDropped: (from) => tellDropped(this.#options.peers, from),
       onSlowBallot: (voter) => tellSlowBallot(this.#options.peers, voter),
       onCompacted: (before) => {

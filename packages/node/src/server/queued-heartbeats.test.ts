@@ -80,6 +80,7 @@ test.each([
     lines: { arrived: () => Promise.resolve(), receivingMs: () => 100 },
     clock: new FakeClock(),
     tellSlow: () => {},
+    onStretch: () => {},
   });
   timers.onHeard(nodeId(from), nodeId("leader"));
   expect(timers.holds("silence", { durable: null, volatile: null })).toBe(isHeld);

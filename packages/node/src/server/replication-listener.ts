@@ -29,6 +29,8 @@ export type ReplicationListener = {
   onDropped(from: NodeId): void;
   /** A ballot waits for a long message here, and that voter should be told. */
   onSlowBallot(voter: NodeId): void;
+  /** The timers are now this many times as long as usual: see `FailedElections`. */
+  onStretch(stretch: number): void;
   onFlush(ms: number): void;
   onPause(ms: number): void;
   onHung(isHung: boolean): void;

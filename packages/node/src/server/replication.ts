@@ -106,7 +106,8 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const tellSlow = (): void => {
       for (const voter of this.#view.voters) if (voter !== setup.self) listener.onSlowBallot(voter);
     };
-    this.#held = new HeldTimers({ runnable, setup, clock, lines: options.lines, tellSlow });
+    const onStretch = (stretch: number): void => listener.onStretch(stretch);
+    this.#held = new HeldTimers({ runnable, setup, clock, lines: options.lines, tellSlow, onStretch });
     const view = (): ProtocolView => this.#view;
     this.#state = new AppliedState(options, durable, {
       proposals: this.#proposals,

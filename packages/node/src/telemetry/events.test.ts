@@ -24,3 +24,13 @@ test("the limit for leases has a reason of its own", () => {
   expect(onWriteRefused.mock.calls).toEqual([["leases"]]);
   expect(warn.mock.calls[0]?.[0]).toEqual({ reason: expect.stringContaining("more leases") });
 });
+
+test("slower timers are logged when they begin and when they end, and each change reaches the metric", () => {
+  const [logged, onStretch] = [[] as string[], vi.fn()];
+  const writers = { warn: () => void logged.push("warn"), info: () => void logged.push("info") };
+  const log = { ...createLogger({ level: "warn", outputs: [], member: "a" }), ...writers };
+  const events = memberEvents({ onStretch } as unknown as MemberMetrics, log);
+  for (const stretch of [1.5, 3, 4, 1, 2]) events.onStretch?.(stretch);
+  expect(logged).toEqual(["warn", "info", "warn"]);
+  expect(onStretch.mock.calls.flat()).toEqual([1.5, 3, 4, 1, 2]);
+});

@@ -20,10 +20,14 @@ const PASSING_SHORTAGES: { readonly [reason in RefusalReason]: string } = {
   compaction: "the store is full, but a compaction is still removing old versions",
 };
 
+const FAILED_ELECTIONS =
+  "if disks or lines are slow, raise --election-timeout on all members; otherwise look for broken links";
+
 const REFUSALS_LOGGED_EVERY_MS = 60_000;
 
 export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents {
   let refusalLoggedAt = -Infinity;
+  let isStretched = false;
   return {
     onLeader(leader, term) {
       metrics.onLeader(leader, term);
@@ -57,6 +61,13 @@ export function memberEvents(metrics: MemberMetrics, log: NodeLog): MemberEvents
       metrics.onHung(isHung);
       if (isHung) log.error({}, "the disk does not answer");
       else log.info({}, "the disk answers again");
+    },
+    onStretch(stretch) {
+      metrics.onStretch(stretch);
+      if (stretch === 1) log.info({}, "this member's timers have their usual lengths again");
+      else if (!isStretched)
+        log.warn({ advice: FAILED_ELECTIONS }, "elections fail, so this member slows its timers down");
+      isStretched = stretch > 1;
     },
     onSpaceAlarm(shortage) {
       log.error(

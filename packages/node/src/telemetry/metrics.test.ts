@@ -121,6 +121,13 @@ test("a leader counts when it is new, and its absence does not", async () => {
   expect(await lines(made, "etcd_server_leader_changes")).toEqual(["etcd_server_leader_changes_seen_total 2"]);
 });
 
+test("timers have their usual lengths until the member tells otherwise", async () => {
+  const made = metrics();
+  expect(await lines(made, "quorate_timer")).toEqual(["quorate_timer_length_ratio 1"]);
+  made.member.onStretch(2.5);
+  expect(await lines(made, "quorate_timer")).toEqual(["quorate_timer_length_ratio 2.5"]);
+});
+
 test("a member's events are counted", async () => {
   const made = metrics();
   made.member.onApplied(1, { type: "compact", revision: 1 });

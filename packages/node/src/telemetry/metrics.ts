@@ -58,6 +58,7 @@ export type MemberMetrics = {
   onFlush(ms: number): void;
   onPause(ms: number): void;
   onHung(isHung: boolean): void;
+  onStretch(stretch: number): void;
   onWriteRefused(reason: RefusalReason): void;
   onMessageHeld(): void;
   onStrange(): void;
@@ -130,6 +131,8 @@ function memberMetrics(registry: Registry): MemberMetrics {
   const pauses = counter(registry, "quorate_pauses_total", "Times that this process was paused.");
   const paused = counter(registry, "quorate_pause_seconds_total", "Total time that this process was paused.");
   const hung = gauge(registry, "quorate_disk_hung", "Whether the disk does not answer.");
+  const stretched = gauge(registry, "quorate_timer_length_ratio", "Above 1 while one election after the other fails.");
+  stretched.set(1);
   const refused = new Counter({
     name: "quorate_refused_writes_total",
     help: "Writes that were refused for lack of space, without an alarm.",
@@ -179,6 +182,9 @@ function memberMetrics(registry: Registry): MemberMetrics {
     },
     onHung: (isHung) => {
       hung.set(isHung ? 1 : 0);
+    },
+    onStretch: (stretch) => {
+      stretched.set(stretch);
     },
     onWriteRefused: (reason) => {
       refused.inc({ reason });

@@ -147,7 +147,14 @@ export class TimedMembers<S extends Signature> {
         this.#after(this.lines.delayMs, () => this.#members.get(to)?.held.ballots?.onToldSlow());
     };
     const lines = this.lines.of(self);
-    return new HeldTimers({ runnable: this.#runnable, setup, lines, clock: this.#clock, tellSlow });
+    return new HeldTimers({
+      runnable: this.#runnable,
+      setup,
+      lines,
+      clock: this.#clock,
+      tellSlow,
+      onStretch: () => {},
+    });
   }
 
   #take(member: Member<S>, { state, effects }: Step<TotalOrderView<S>>): void {

@@ -117,6 +117,7 @@ export function follower(
       onSlowApply: () => undefined,
       onReadFailed: () => undefined,
       onFlush: () => undefined,
+      onStretch: () => undefined,
       onPause: () => undefined,
       onHung: () => undefined,
       onStrange: () => undefined,

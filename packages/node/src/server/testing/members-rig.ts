@@ -4,6 +4,7 @@ import type { Signature } from "@quorate/core";
 import type { PeerStatus } from "../../peers/index.ts";
 import type { Runnable } from "../../protocols/index.ts";
 import { Member } from "../member.ts";
+import type { MemberEvents } from "../member-options.ts";
 import type { Question } from "../member-words.ts";
 import { RemovedError } from "../removed.ts";
 import type { ReplicatedStore } from "../replication.ts";
@@ -18,6 +19,7 @@ export function wholeMembers<S extends Signature>(
   runnable: Runnable<S>,
   logBytes: number = Infinity,
   quotaBytes: number = 2 ** 31,
+  events: Partial<MemberEvents> = {},
 ): { readonly trio: Trio<S>; readonly memberOf: (store: ReplicatedStore<S>) => Member } {
   const members = new Map<ReplicatedStore<S>, Member>();
   const founders = { bootstrap: voters, members: voters.map((id) => listed(id)) };
@@ -64,6 +66,7 @@ export function wholeMembers<S extends Signature>(
         onReadFailed: nothing,
         onStrange: nothing,
         onSetback: nothing,
+        ...events,
       },
       onFailure: (error) => (error instanceof RemovedError ? store.stop() : QUIET_LISTENER.onFailure(error)),
     });

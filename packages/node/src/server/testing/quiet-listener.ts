@@ -16,6 +16,7 @@ export const QUIET_LISTENER: ReplicationListener = {
   onDropped: nothing,
   onSlowBallot: nothing,
   onFlush: nothing,
+  onStretch: nothing,
   onPause: nothing,
   onHung: nothing,
   onUnknown: nothing,

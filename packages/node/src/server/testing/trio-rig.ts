@@ -100,6 +100,7 @@ export class Trio<S extends Signature> {
           onRestored: () => listeners[at]?.onRestored?.(),
           onRefused: (refusal) => listeners[at]?.onRefused(refusal),
           onTurn: (view, hasNews) => listeners[at]?.onTurn(view, hasNews),
+          onStretch: (stretch) => listeners[at]?.onStretch(stretch),
           onMessageHeld: () => (this.held += 1),
           onDropped: (from) => this.#reached(self, from)?.reportLoss(self),
           onSlowBallot: (voter) => this.#reached(self, voter)?.onToldSlowBallot(),
