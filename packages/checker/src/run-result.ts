@@ -108,6 +108,8 @@ export interface RunResult extends Progress {
   readonly calls: number;
   /** Whether the constraint kept states from being explored. Their successors are unknown. */
   readonly isConstrained: boolean;
+  /** What reports call the constraint, if `unwrittenMax` is a part of it. */
+  readonly constraintName?: string;
   /** Present if the search began after a cluster's prefix. */
   readonly hasPrefix?: true;
   /** The number of quiescent states; 0 if no property is about them. */
@@ -165,6 +167,7 @@ export function resultOf(
     passedOver: explorer.passedOver,
     calls: system.calls,
     isConstrained: explorer.isConstrained,
+    ...(system.constraint?.name ? { constraintName: system.constraint.name } : {}),
     // Other states might have them.
     ...(ending === null ? { missingFields: system.missingFields?.sentences() ?? [] } : {}),
     ...(ending?.type === "limit" && ending.limit === "max-depth"

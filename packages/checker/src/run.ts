@@ -31,6 +31,7 @@ import { reasonOf, settingUp, SubjectError } from "./subject-error.ts";
 import { hasPrefix } from "./cluster/prefix.ts";
 import { prefixWarnings } from "./cluster/prefix-warnings.ts";
 import { ClusterSystem } from "./cluster/system.ts";
+import { constraintName } from "./cluster/unwritten-max.ts";
 import { symmetryReduction } from "./symmetry/index.ts";
 import type { SymmetryReduction } from "./symmetry/index.ts";
 import { forgetCopies } from "./values/copy.ts";
@@ -267,7 +268,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
     disk?.close();
   }
   if (explorer.depth === 0 && explorer.ending === null) {
-    const bound = hasUnwrittenMax ? "constraint or unwrittenMax" : "constraint";
+    const bound = constraintName(system);
     const why = explorer.generated === 0 ? "it has no initial state" : `its ${bound} excludes every initial state`;
     throw new SubjectError(`${why}, so no property would be checked`, false);
   }

@@ -1,8 +1,13 @@
 import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import { Walk } from "../explore/walk.ts";
 import { pileText } from "../report/pile.ts";
 import { run } from "../run.ts";
+import { simulate } from "../simulation/simulate.ts";
+import { systemOf } from "../subject.ts";
+import { Workplace } from "../testing/workplace.ts";
+import { replay } from "../trace/replay.ts";
 import { cluster } from "./cluster.ts";
 import type { ClusterOptions, NodeView } from "./cluster.ts";
 
@@ -33,7 +38,9 @@ const nodesWith = (bob: Protocol<Asking>) => ({
   bob: { protocol: bob, config: { asks: false } },
 });
 
-const pair = (options: Partial<ClusterOptions<Asking, Record<string, never>>>) =>
+type Options = Partial<ClusterOptions<Asking, Record<string, never>>>;
+
+const pair = (options: Options) =>
   cluster<Asking, Record<string, never>>({
     nodes: nodesWith(asking),
     network: { duplication: "unlimited" },
@@ -85,9 +92,37 @@ test("a bound that no start keeps is an error that names it", async () => {
     state: { durable: true, volatile: null },
     effects: [send("ada", "ack")],
   });
-  await expect(run(pair({ nodes: nodesWith({ ...asking, start }), unwrittenMax: 1 }))).rejects.toThrow(
-    "its constraint or unwrittenMax excludes every initial state",
+  const options = { nodes: nodesWith({ ...asking, start }), unwrittenMax: 1 };
+  await expect(run(pair(options))).rejects.toThrow("its bound unwrittenMax excludes every initial state");
+  await expect(simulate(pair(options), { runsMax: 1 })).rejects.toThrow("its bound unwrittenMax excludes");
+  await expect(run(pair({ ...options, constraint: () => true }))).rejects.toThrow("its constraint or unwrittenMax");
+});
+
+test("a walk and a replay name the bound that ends them", async () => {
+  const always: Options["always"] = { unwritten: (s) => !s.node("bob").disk };
+  const [written] = (await run(pair({ always }))).properties;
+  const system = systemOf(pair({ always, unwrittenMax: 1 }));
+  expect(replay(system, written?.trace ?? [], { property: "unwritten", kind: "always" })).toMatchObject({
+    reason: "the bound unwrittenMax now excludes state 2.",
+  });
+  const walk = new Walk(system, true);
+  const steps = walk.place({ steps: [], at: null }).next.map(({ id }) => id);
+  expect(walk.place({ steps, at: null }).obstacle).toContain("The bound unwrittenMax excludes this state");
+});
+
+test("the report names the bound that has cut the search", async () => {
+  const workplace = new Workplace();
+  onTestFinished(() => workplace.remove());
+  workplace.write(
+    "writing.ts",
+    `import { cluster, spec } from "@quorate/checker";
+     const writes = (durable) => ({ state: { durable, volatile: null }, effects: [{ type: "setTimer", timer: "again" }] });
+     const protocol = { name: "writing", initial: () => 0, start: () => writes(0), step: (_, s) => writes(1 - s.durable) };
+     const options = { persistence: "asynchronous", unwrittenMax: 3, always: { any: () => true } };
+     export default spec({ about: "writing", build: () => cluster({ nodes: { ann: { protocol, config: null } }, ...options }) });`,
   );
+  const { stdout } = await workplace.check("run", "writing.ts");
+  expect(stdout).toContain("The bound unwrittenMax kept states from being explored");
 });
 
 test("a pile is of writes too, and none is told of once they are bounded", async () => {

@@ -1,7 +1,7 @@
 /** The bound `unwrittenMax`. A node that answers each copy of a message while its disk writes has states without end, however small it is. */
 
 import { partOf } from "../engine/reads.ts";
-import type { StatePredicate } from "../engine/system.ts";
+import type { StatePredicate, System } from "../engine/system.ts";
 import type { Local } from "./local.ts";
 import type { ClusterSystem } from "./system.ts";
 
@@ -17,12 +17,17 @@ export function withUnwrittenMax(system: ClusterSystem, own: StatePredicate | nu
     );
   };
   return {
-    name: "",
+    name: own === null ? "bound unwrittenMax" : "constraint or unwrittenMax",
     test: () => isWithin() && (own?.test() ?? true),
     get parts(): number {
       return nodeParts | (own?.parts ?? 0);
     },
   };
+}
+
+/** What reports call the system's constraint, after "the" or "its". */
+export function constraintName({ constraint }: Pick<System, "constraint">): string {
+  return constraint?.name || "constraint";
 }
 
 /** The number of writes and effects that wait for a node's disk. */

@@ -1,6 +1,7 @@
 /** Follows paths through a state space, and describes each state with all that can happen next. */
 
 import { errorText } from "@quorate/core/words";
+import { constraintName } from "../cluster/unwritten-max.ts";
 import { diagramOf } from "../diagram/from-trace.ts";
 import type { Diagram } from "../diagram/diagram.ts";
 import type { ActionDescription, StateDescription, System } from "../engine/system.ts";
@@ -132,7 +133,8 @@ export class Walk {
     const successors = collected((sink) => {
       try {
         if (here === null) system.initial(sink);
-        else if (this.#isExcluded(here)) obstacles.push("The constraint excludes this state: the search ends here.");
+        else if (this.#isExcluded(here))
+          obstacles.push(`The ${constraintName(system)} excludes this state: the search ends here.`);
         else system.successors(sink);
       } catch (error) {
         if (here === null && error instanceof SubjectError && error.isUnusable) throw error;

@@ -211,7 +211,8 @@ export class Reduction {
     const { sometimes } = this.#system;
     const reader = lastingProperties(this.#system).find(readsMessages);
     if (reader !== undefined) {
-      this.#off.push(`${DEAD_MESSAGES}: ${reader.name || "the constraint"} reads the messages in flight`);
+      const name = reader === this.#system.constraint ? "the constraint" : reader.name;
+      this.#off.push(`${DEAD_MESSAGES}: ${name} reads the messages in flight`);
       return this.#pruned === null ? explorer : this.#explore(false);
     }
     // Such a property has to be reached in the full system first.

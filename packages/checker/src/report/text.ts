@@ -229,7 +229,7 @@ export function reportCounts(console: Console, result: RunResult): void {
   if (result.hasPrefix === true)
     console.report("  The search began after the prefix, whose own states don't count for the verdict.");
   if (isConstrained) {
-    const cut = "The constraint kept states from being explored, and so all that comes after them.";
+    const cut = `The ${result.constraintName ?? "constraint"} kept states from being explored, and so all that comes after them.`;
     console.report(console.colors.yellow(`  ${cut}`));
   }
   const { average, least, most, percentile95 } = outdegree(result.outdegrees);

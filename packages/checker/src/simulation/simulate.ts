@@ -14,6 +14,7 @@ import { oddOptionsOf } from "../odd-options.ts";
 import { keyOf } from "../properties.ts";
 import type { PropertyId } from "../properties.ts";
 import { hasPrefix } from "../cluster/prefix.ts";
+import { constraintName } from "../cluster/unwritten-max.ts";
 import { prefixWarnings } from "../cluster/prefix-warnings.ts";
 import { NO_PROPERTIES } from "../report/warnings.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
@@ -188,7 +189,10 @@ function assertCanBegin(system: System): void {
     return system.constraint?.test() !== false;
   });
   if (canBegin) return;
-  throw new SubjectError("its constraint excludes every initial state, so no property would be checked", false);
+  throw new SubjectError(
+    `its ${constraintName(system)} excludes every initial state, so no property would be checked`,
+    false,
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Replays a saved trace, action by action. */
 
+import { constraintName } from "../cluster/unwritten-max.ts";
 import { Quiescence } from "../engine/quiescence.ts";
 import type { Predicate, System } from "../engine/system.ts";
 import { judgeInRun } from "../liveness/replay.ts";
@@ -60,7 +61,7 @@ function followAll(
     const isLast = index === trace.length - 1;
     Object.assign(system.to, { words: found.words, at: 0, length: found.length });
     if (!(isLast && CHECKED_BEYOND.has(kind)) && system.constraint?.test() === false) {
-      return { states, reason: `the constraint now excludes state ${index + 1}.` };
+      return { states, reason: `the ${constraintName(system)} now excludes state ${index + 1}.` };
     }
     enter(system, found);
   }

@@ -53,6 +53,11 @@ describe.each(["first", "last"])("if only the %s search", (place) => {
   });
 });
 
+test("the constraint keeps its name", async () => {
+  const cut = { ...(await searched({ constraint: ({ x }) => x < 2 })), constraintName: "bound unwrittenMax" };
+  expect(mergeResults([cut, cut]).constraintName).toBe("bound unwrittenMax");
+});
+
 test("a quiescent property does not hold if no search has found a quiescent state", async () => {
   const cut = await searched({ constraint: ({ x }) => x < 2 });
   expect(verdictsOf(mergeResults([cut, cut]))).toEqual({ all: "violated", small: "holds", ends: "unreached" });

@@ -54,6 +54,7 @@ export function mergeResults(results: readonly RunResult[]): RunResult {
     passedOver: sum(({ passedOver }) => passedOver),
     calls: sum(({ calls }) => calls),
     isConstrained: results.some(({ isConstrained }) => isConstrained),
+    ...(results[0]?.constraintName === undefined ? {} : { constraintName: results[0].constraintName }),
     ...(isWhole ? { missingFields: missing() } : {}),
     ...(found === undefined && stopped?.limit === "max-depth" ? { missingToDepth: missing() } : {}),
     ...(results[0]?.hasPrefix === true ? { hasPrefix: true } : {}),
