@@ -28,6 +28,7 @@ type SystemModel = {
   readonly timing: "synchronous" | "partial" | "asynchronous";
   readonly phases: "any" | "equal";
   readonly simultaneous: boolean;
+  readonly duringSend: boolean;
 };
 
 const NODES: readonly NodeId[] = ["ada", "bob", "cyn"].map(nodeId);
@@ -46,6 +47,7 @@ export default spec({
       ["any", "equal"],
     ),
     simultaneous: flag("whether timers that are due together may fire before the messages in flight arrive"),
+    duringSend: flag("whether a node may fail before its messages have left, as in the middle of a broadcast"),
   },
   matrix: {
     rows: ["links", "nodes", "timing"],
@@ -82,7 +84,7 @@ export default spec({
 
 /** @param deciders the nodes that have to decide */
 function consensus<C extends Consensus>(
-  { links, nodes, timing, phases, simultaneous }: SystemModel,
+  { links, nodes, timing, phases, simultaneous, duringSend }: SystemModel,
   { config, protocol, timers, early }: Contender<C>,
   deciders: readonly NodeId[] = NODES.filter((node) => nodes !== "byzantine" || node !== LIAR),
 ): Cluster {
@@ -101,7 +103,7 @@ function consensus<C extends Consensus>(
       ...(links === "arbitrary" ? { loss: 0 } : {}),
       order: timing === "asynchronous" ? "none" : "fifo",
     },
-    faults: faultsOf(nodes),
+    faults: faultsOf(nodes, duringSend),
     // Fewer timeouts are fewer messages to forge.
     timeouts: isForging({ links, nodes }) ? 0 : early,
     ...timingOf<C>({ timing, phases, simultaneous }, timers),
@@ -134,14 +136,14 @@ function isForging({ links, nodes }: Pick<SystemModel, "links" | "nodes">): bool
   return links === "arbitrary" || nodes === "byzantine";
 }
 
-function faultsOf(nodes: SystemModel["nodes"]): Faults {
+function faultsOf(nodes: SystemModel["nodes"], duringSend: boolean): Faults {
   switch (nodes) {
     case "crash-stop":
-      return { crashStop: 1 };
+      return { crashStop: 1, duringSend };
     case "crash-recovery":
-      return { crashRecovery: 1 };
+      return { crashRecovery: 1, duringSend };
     case "byzantine":
-      return { byzantine: [LIAR] };
+      return { byzantine: [LIAR], duringSend };
   }
 }
 

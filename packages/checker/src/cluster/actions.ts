@@ -6,11 +6,20 @@ import type { ActionDescription } from "../engine/system.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { Sides } from "./sides.ts";
 
-/** The events of a message other than its delivery; a forged one arrives although no node has sent it. */
-type Fate = "lose" | "duplicate" | "forge";
+/** The events of a message other than its delivery; a forged one arrives although no node has sent it. For `unsend`, see unsent.ts. */
+type Fate = "lose" | "unsend" | "duplicate" | "forge";
 
 /** Timeouts and faults, by the first word of their names: a budget may limit them, and faults need never happen. */
-const BUDGETED: ReadonlySet<string> = new Set(["timeout", "lose", "duplicate", "forge", "crash", "stop", "partition"]);
+const BUDGETED: ReadonlySet<string> = new Set([
+  "timeout",
+  "lose",
+  "unsend",
+  "duplicate",
+  "forge",
+  "crash",
+  "stop",
+  "partition",
+]);
 
 /** The names for descriptions. */
 interface Cast {
@@ -31,6 +40,7 @@ export class ClusterActions {
   readonly #deliveries = new IdMap();
   readonly #fates: { readonly [F in Fate]: IdMap } = {
     lose: new IdMap(),
+    unsend: new IdMap(),
     duplicate: new IdMap(),
     forge: new IdMap(),
   };
@@ -81,7 +91,7 @@ export class ClusterActions {
     return this.#deliveries.get(envelope);
   }
 
-  /** The action that loses, duplicates or forges a message, by its type. */
+  /** The action that loses, takes back, duplicates or forges a message, by its type. */
   message(fate: Fate, envelope: number): number {
     const known = this.#fates[fate].get(envelope);
     return known === ABSENT ? this.#meet(this.#fates[fate], fate, envelope) : known;
@@ -136,6 +146,7 @@ export class ClusterActions {
       case "duplicate":
       case "forge":
       case "lose":
+      case "unsend":
         return { name, details: { ...this.#outcomes.envelopes.value(detail) } };
       case "partition":
         return { name, details: { side: sides.at(detail) } };

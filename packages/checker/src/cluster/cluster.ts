@@ -9,6 +9,7 @@ import type { Properties } from "../properties.ts";
 import { STRENGTHS } from "../liveness/tasks.ts";
 import type { Strength } from "../liveness/tasks.ts";
 import { checkNodes } from "./check-nodes.ts";
+import { checkCrashMoments } from "./check-crashes.ts";
 import { checkNamedNodes } from "./check-named-nodes.ts";
 import { checkSynchrony, synchronyFields } from "./check-synchrony.ts";
 import { checkPrefix } from "./prefix.ts";
@@ -97,6 +98,11 @@ export interface Faults {
    * left. It needs a `persistence` other than `"synchronous"`.
    */
   readonly duringFlush?: boolean;
+  /**
+   * Whether a node may also stop or crash before its messages have left, as in the middle of a broadcast. While it is down, any of its
+   * messages in flight may be lost; with fifo order, the last ones of each link.
+   */
+  readonly duringSend?: boolean;
   /**
    * Nodes that don't follow their protocol: each sends any message to any node at any time, see cluster/forged-messages.ts. It can't
    * pretend to be another node. Properties see it as a node that is down.
@@ -311,6 +317,7 @@ const checkOptions = fields<Cluster["options"]>({
     crashRecovery: budget,
     mayCrash: list,
     duringFlush: yesOrNo,
+    duringSend: yesOrNo,
     byzantine: list,
     partitions: budget,
   }),
@@ -349,21 +356,11 @@ export function cluster<
   const untyped = options as unknown as Cluster["options"];
   checkNodes(untyped);
   checkNamedNodes(untyped);
-  checkFlushes(untyped);
+  checkCrashMoments(untyped);
   checkPrefix(untyped, liarsOf(untyped).length > 0);
   checkSynchrony(untyped);
   checkValencyOfCluster(untyped);
   return { kind: "cluster", options: untyped };
-}
-
-/** @throws TypeError if `duringFlush` would have no effect, so that a verdict would only seem to cover it */
-function checkFlushes({ faults = {}, persistence = "synchronous" }: Cluster["options"]): void {
-  if (faults.duringFlush !== true) return;
-  if (faults.crashStop === undefined && faults.crashRecovery === undefined) {
-    throw new TypeError("faults.duringFlush only says when nodes crash: crashStop or crashRecovery says how often");
-  }
-  if (persistence !== "synchronous") return;
-  throw new TypeError('faults.duringFlush needs a disk that takes time: persistence: "asynchronous" or "group-commit"');
 }
 
 /** The network's options, with defaults: reliable links without order. */

@@ -59,6 +59,11 @@ export class Links {
     return this.#link(link).tail(queue);
   }
 
+  /** The queue without its last message. */
+  front(link: number, queue: number): number {
+    return this.#link(link).front(queue);
+  }
+
   /** All messages of a queue. */
   envelopes(link: number, queue: number): readonly number[] {
     return this.#link(link).envelopes(queue);
@@ -76,6 +81,7 @@ class Link {
   readonly #appended = new PairMap(64);
   readonly #heads = new IdMap();
   readonly #tails = new IdMap();
+  readonly #fronts = new IdMap();
   readonly #contents: (readonly number[] | undefined)[] = [];
 
   constructor(from: string, to: string, envelopes: Table<Envelope<Signature>>, hasher: Hasher) {
@@ -114,5 +120,13 @@ class Link {
     const tail = this.table.internOfFrozen([...this.table.value(queue)].slice(1));
     this.#tails.set(queue, tail);
     return tail;
+  }
+
+  front(queue: number): number {
+    const known = this.#fronts.get(queue);
+    if (known !== ABSENT) return known;
+    const front = this.table.internOfFrozen([...this.table.value(queue)].slice(0, -1));
+    this.#fronts.set(queue, front);
+    return front;
   }
 }

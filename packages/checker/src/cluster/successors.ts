@@ -96,7 +96,7 @@ export class SuccessorWriter {
    *
    * @param node whose local state changes, or NONE
    * @param what the happening at the node, as for `Outcomes.recall`, and `outcome` its outcome
-   * @param place of the word that contains the message to remove, or the queue with the message at its head
+   * @param place of the word that contains the message to remove, or the queue with the message at its head; `~place` if it is the queue's last one
    * @param conditions the conditions afterwards
    * @param client whose count changes, and `count` the count afterwards
    * @returns whether it is among the states found, and the step need not be tested in other states
@@ -299,9 +299,12 @@ export class SuccessorWriter {
     const { linksAt } = this.#layout;
     this.#change.lo = 0;
     this.#change.hi = 0;
-    if (place !== NONE) {
+    if (place > NONE) {
       const link = place - linksAt;
       this.#replace(links.table(link), next, to + place, links.tail(link, next[to + place] as number));
+    } else if (place !== NONE) {
+      const link = ~place - linksAt;
+      this.#replace(links.table(link), next, to + ~place, links.front(link, next[to + ~place] as number));
     }
     const { records, sends } = this.#outcomes;
     const sendsEnd = records[outcome * RECORD + SENDS_TO] as number;

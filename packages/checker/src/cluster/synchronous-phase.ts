@@ -20,6 +20,7 @@ import type { Outcomes } from "./outcomes.ts";
 import { NONE } from "./successors.ts";
 import type { ClusterLayout, SuccessorWriter } from "./successors.ts";
 import type { Clocks } from "./synchrony.ts";
+import type { Unsent } from "./unsent.ts";
 
 /** The parts of the cluster that it uses. */
 interface Parts {
@@ -34,6 +35,7 @@ interface Parts {
   readonly clients: Clients;
   readonly clocks: Clocks;
   readonly forgeries: Forgeries;
+  readonly unsent: Unsent | null;
   /** Whether a step can wait for the disk. */
   readonly writesLater: boolean;
 }
@@ -134,12 +136,13 @@ export class SynchronousPhase {
 
   successors(sink: Sink, conditions: number): void {
     this.#parts.writer.sleepers.begin(NO_NOTES);
-    const { clocks, forgeries } = this.#parts;
+    const { clocks, forgeries, unsent } = this.#parts;
     const isBusy = this.#isBusy();
     // No time passes while the cluster is busy.
     const moments = isBusy ? [conditions] : clocks.momentsOfOthers(conditions);
     this.#takesTime = false;
     this.#deliveries(sink, conditions);
+    if (clocks.since === "start") unsent?.successors(sink, conditions);
     this.#nodeOptions(sink, conditions, moments);
     if (isBusy) this.#simultaneousTimeouts(sink, conditions);
     else this.#nextTimeouts(sink, conditions);

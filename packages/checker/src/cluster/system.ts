@@ -63,6 +63,7 @@ import { NONE, SuccessorWriter } from "./successors.ts";
 import { SynchronousPhase } from "./synchronous-phase.ts";
 import { Clocks } from "./synchrony.ts";
 import { timersSet } from "./timers.ts";
+import { Unsent } from "./unsent.ts";
 import type { ClusterLayout } from "./successors.ts";
 
 // Long for a reason: it has everything that can happen in a cluster side by side.
@@ -109,6 +110,8 @@ export class ClusterSystem implements System, ClusterLayout {
   /** The messages that may be forged. */
   readonly forged: readonly Envelope<Signature>[];
   readonly #forgeries: Forgeries;
+  /** Null without `faults.duringSend`. */
+  readonly #unsent: Unsent | null;
   readonly #loss: BudgetLine;
   readonly #duplication: BudgetLine;
   readonly #cuts: boolean;
@@ -147,7 +150,8 @@ export class ClusterSystem implements System, ClusterLayout {
     this.#keepsAll = isSet && !this.#consumes;
     this.#loss = this.conditions.line("loss");
     this.#duplication = this.conditions.line("duplication");
-    this.#sleeps = !isSet && forged.length === 0;
+    const isDuringSend = options.faults?.duringSend === true;
+    this.#sleeps = !isSet && forged.length === 0 && !isDuringSend;
     this.#cuts = (options.faults?.partitions ?? 0) !== 0;
     this.#sides = new Sides(this.nodeNames);
     const cast = { nodes: this.nodeNames, clients: Object.keys(options.clients ?? {}), sides: this.#sides };
@@ -186,6 +190,9 @@ export class ClusterSystem implements System, ClusterLayout {
     const { from, outcomes } = this;
     this.forged = forged;
     this.#forgeries = new Forgeries(forged, { from, outcomes, actions: this.#actions, writer: this.#writer });
+    this.#unsent = isDuringSend
+      ? new Unsent({ from, layout: this, outcomes, links: this.links, actions: this.#actions, writer: this.#writer })
+      : null;
     this.#synchronous = this.#synchronousPhase();
 
     const predicates = clusterPredicates(this, hasher);
@@ -225,6 +232,7 @@ export class ClusterSystem implements System, ClusterLayout {
       clients: this.#clients,
       clocks,
       forgeries: this.#forgeries,
+      unsent: this.#unsent,
       writesLater: (options.persistence ?? "synchronous") !== "synchronous",
     });
   }
@@ -296,6 +304,7 @@ export class ClusterSystem implements System, ClusterLayout {
     if (this.#duplication.budget !== 0) this.#duplicated = this.conditions.spend(conditions, this.#duplication);
     if (this.links === null) this.#bagDeliveries(sink, conditions, cut, sleeps);
     else this.#linkDeliveries(this.links, sink, conditions, cut, sleeps);
+    this.#unsent?.successors(sink, conditions);
     this.#nodeOptions(sink, conditions, sleeps);
     if (this.#clients.counts.length > 0) this.#requests(sink, conditions);
     if (this.#cuts) this.#partitions(sink, conditions, cut !== null);

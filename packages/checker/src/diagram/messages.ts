@@ -49,6 +49,12 @@ export function arrowsOf(trace: Trace, laneOf: (node: string) => number): readon
     // A forged message is never in flight.
     if (kind === "forge" && taken !== null) add({ ...taken, encoding: "", sent: step }, step, {});
     if (kind === "lose") end(at, step, { isLost: true });
+    if (kind === "unsend")
+      end(
+        flying.findLastIndex(({ encoding }) => encoding === flying[at]?.encoding),
+        step,
+        { isLost: true },
+      );
     // A copy arrives, and the message stays in flight.
     if (isCopy) add(flying[at], step, { isCopy: true });
     // The rest follows from the network's content: of equal messages, those that were sent first are gone first.

@@ -117,6 +117,8 @@ function cardOf(
       return card("message", subject, contentOf(message), changes);
     case "lose":
       return card("lost", subject, [["", "lost"]], []);
+    case "unsend":
+      return card("lost", subject, [["", "never left"]], []);
     case "duplicate":
       return card("duplicate", subject, [["", "duplicate"], ...contentOf(message)], changes);
     case "forge":

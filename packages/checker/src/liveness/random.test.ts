@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { assertUntilEnough } from "../testing/enough.ts";
-import { randomCluster } from "../testing/random-cluster.ts";
+import { atTimesUnsent, randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { RunsSample, runsTable, withRuns } from "../testing/random-runs.ts";
 import { randomTimers } from "../testing/random-timers.ts";
@@ -34,8 +34,9 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
       .chain(randomCluster),
     runsTable,
     fc.constantFrom({}, {}, { unwrittenMax: 1 }, { unwrittenMax: 2 }),
-    async ({ subject }, table, bound) => {
-      const options = { ...subject().options, ...bound };
+    atTimesUnsent,
+    async ({ subject }, table, bound, varied) => {
+      const options = { ...varied(subject()).options, ...bound };
       await sample.compare(withRuns({ kind: "cluster", options }, table), STATES_MAX);
     },
   );
@@ -50,8 +51,9 @@ test("they do so too if the cluster is synchronous", async () => {
   const property = fc.property(
     randomCluster({ order: "fifo", loss: 0, duplication: 0 }).filter(({ subject }) => "synchrony" in subject().options),
     runsTable,
-    async ({ subject }, table) => {
-      await sample.compare(withRuns(subject(), table), 2 * STATES_MAX);
+    atTimesUnsent,
+    async ({ subject }, table, varied) => {
+      await sample.compare(withRuns(varied(subject()), table), 2 * STATES_MAX);
     },
   );
   await assertUntilEnough(property, 200, (samples) => {

@@ -272,6 +272,19 @@ export function naiveCluster(
       return transitions;
     });
 
+  /** The messages that a node may not have got out before it went down. */
+  const unsent = (state: State): NaiveTransition<State>[] =>
+    state.network.flatMap((envelope, index) => {
+      const { from, to, message } = envelope;
+      const isHidden = state.network
+        .slice(index + 1)
+        .some((other) =>
+          network.order === "none" ? encode(other) === encode(envelope) : other.from === from && other.to === to,
+        );
+      if (options.faults?.duringSend !== true || local(state, from).status === "up" || isHidden) return [];
+      return [{ action: `unsend ${message.type}`, state: without(state, index) }];
+    });
+
   /** The arrivals of forged messages that change something. */
   const forgeries = (state: State): NaiveTransition<State>[] =>
     forged.flatMap(({ from, to, message }) => {
@@ -433,7 +446,14 @@ export function naiveCluster(
       at(then, forgeries(then)).map((forgery) => Object.assign(forgery, { takesTime: mustGoOn && units > 0 })),
     );
     const ends = ofNodes.map((end) => Object.assign(end, { takesTime: awaitsTimer && !hasTimers(end.state) }));
-    return [...arrivals, ...at(state, ends), ...due, ...others, ...lies];
+    return [
+      ...arrivals,
+      ...(options.synchrony?.since === "start" ? unsent(state) : []),
+      ...at(state, ends),
+      ...due,
+      ...others,
+      ...lies,
+    ];
   };
 
   const changes = (before: State, after: State): boolean => encode(after) !== encode(before);
@@ -468,7 +488,7 @@ export function naiveCluster(
     transitions: readonly NaiveTransition<State>[],
     counts: (timer: string) => boolean,
   ): boolean => {
-    const aside = ["timeout", "lose", "duplicate", "forge", "crash", "stop", "partition"];
+    const aside = ["timeout", "lose", "unsend", "duplicate", "forge", "crash", "stop", "partition"];
     const others = transitions.filter(({ action }) => !aside.includes(action.split(" ")[0] ?? ""));
     if (others.some(({ state: next }) => changes(state, next))) return false;
     return ids.every((id) => {
@@ -603,6 +623,7 @@ export function naiveCluster(
       state.timeLeft === null
         ? [
             ...deliveries(state),
+            ...unsent(state),
             ...nodeTransitions(state),
             ...requests(state),
             ...partitions(state),

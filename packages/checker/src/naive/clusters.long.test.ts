@@ -2,8 +2,8 @@ import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import type { Cluster, Network } from "../cluster/cluster.ts";
 import { assertAgreement, claimByClaim, engineFindings, naiveFindings, Sample } from "../testing/agreement.ts";
-import { assertMoreUntilEnough } from "../testing/enough.ts";
-import { randomCluster } from "../testing/random-cluster.ts";
+import { assertMoreUntilEnough, assertUntilEnough } from "../testing/enough.ts";
+import { randomCluster, withUnsent } from "../testing/random-cluster.ts";
 
 const STATES_MAX = 150;
 const RUNS = 16;
@@ -43,6 +43,16 @@ test("both explorers find the same with a bound on what waits for a slow disk", 
     compare({ kind: "cluster", options: { ...made.subject().options, ...disk } }, new Sample());
   });
   await fc.assert(agrees, { numRuns: RUNS });
+});
+
+test("both explorers find the same if nodes crash before their messages have left", async () => {
+  const sample = new Sample();
+  const agrees = fc.property(fc.constantFrom(...networks).chain(randomCluster), ({ subject }) => {
+    compare(withUnsent(subject()), sample);
+  });
+  await assertUntilEnough(agrees, 2 * RUNS, (samples) => {
+    expect(sample.verbs.get("unsend")).toBeGreaterThan(3 * samples);
+  });
 });
 
 describe("the engine and the naive explorer find the same in random clusters", () => {

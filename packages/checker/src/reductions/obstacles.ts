@@ -10,6 +10,7 @@ export function reasonAgainstPruning(system: System): string | null {
   if (!(system instanceof ClusterSystem)) return "a model has no network";
   if (system.hasForgeries) return "messages may be forged";
   const options: Cluster["options"] = system.options;
+  if (options.faults?.duringSend === true) return "a crash may lose messages";
   const { order, loss, duplication, consumes } = networkOf(options);
   if (order === "fifo") return "links keep the order of messages";
   if (consumes === true) return "with network.consumes, each of them is delivered";

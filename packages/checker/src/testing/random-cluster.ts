@@ -323,3 +323,13 @@ export function randomCluster(
       subject: () => withForged(withPrefix(clusterOf(table, network, isSymmetric), isSymmetric ? [] : table.prefix)),
     }));
 }
+
+/** The cluster with `faults.duringSend`. That switches sleep sets and reductions off, so random clusters don't have it by themselves. */
+export function withUnsent({ options }: Cluster): Cluster {
+  return { kind: "cluster", options: { ...options, faults: { ...options.faults, duringSend: true } } };
+}
+
+const asItIs = (subject: Cluster): Cluster => subject;
+
+/** A function that gives one of four clusters that option. */
+export const atTimesUnsent: fc.Arbitrary<typeof asItIs> = fc.constantFrom(asItIs, asItIs, asItIs, withUnsent);

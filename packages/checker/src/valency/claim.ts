@@ -30,7 +30,7 @@ export function checkValencyOfCluster({ valency = {}, network, faults, synchrony
     if (process !== undefined) {
       throw new TypeError(`valency.${name}.process is for models only: in a cluster, each step belongs to a node`);
     }
-    const { byzantine = [], mayCrash: _, duringFlush: __, ...budgets } = faults ?? {};
+    const { byzantine = [], mayCrash: _, duringFlush: __, duringSend: ___, ...budgets } = faults ?? {};
     const events = {
       ...budgets,
       byzantine: byzantine.length,
