@@ -4,7 +4,7 @@ import type { Clients } from "./clients.ts";
 import type { NodeOptions } from "./options.ts";
 import type { ClusterLayout } from "./successors.ts";
 
-/** Tells whether anything but deliveries can happen, in a cluster without links, partitions or forgeries. */
+/** Tells whether anything but deliveries can happen, in a cluster without links, partitions, forgeries or `duringSend`. */
 export class OtherSteps {
   readonly #layout: ClusterLayout;
   readonly #conditions: ConditionsTable;

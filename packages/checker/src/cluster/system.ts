@@ -150,8 +150,7 @@ export class ClusterSystem implements System, ClusterLayout {
     this.#keepsAll = isSet && !this.#consumes;
     this.#loss = this.conditions.line("loss");
     this.#duplication = this.conditions.line("duplication");
-    const isDuringSend = options.faults?.duringSend === true;
-    this.#sleeps = !isSet && forged.length === 0 && !isDuringSend;
+    this.#sleeps = !isSet && forged.length === 0;
     this.#cuts = (options.faults?.partitions ?? 0) !== 0;
     this.#sides = new Sides(this.nodeNames);
     const cast = { nodes: this.nodeNames, clients: Object.keys(options.clients ?? {}), sides: this.#sides };
@@ -190,9 +189,10 @@ export class ClusterSystem implements System, ClusterLayout {
     const { from, outcomes } = this;
     this.forged = forged;
     this.#forgeries = new Forgeries(forged, { from, outcomes, actions: this.#actions, writer: this.#writer });
-    this.#unsent = isDuringSend
-      ? new Unsent({ from, layout: this, outcomes, links: this.links, actions: this.#actions, writer: this.#writer })
-      : null;
+    this.#unsent =
+      options.faults?.duringSend === true
+        ? new Unsent({ from, layout: this, outcomes, links: this.links, actions: this.#actions, writer: this.#writer })
+        : null;
     this.#synchronous = this.#synchronousPhase();
 
     const predicates = clusterPredicates(this, hasher);
@@ -314,7 +314,7 @@ export class ClusterSystem implements System, ClusterLayout {
 
   flatLoop(): FlatLoop | null {
     // The loop needs a bag. That excludes links, which always consume their messages, and so synchrony as well.
-    if (!this.#sleeps || this.#consumes || this.#cuts) return null;
+    if (!this.#sleeps || this.#consumes || this.#cuts || this.#unsent !== null) return null;
     const otherSteps = new OtherSteps(this, this.conditions, this.#options, this.#clients);
     return new DeliveryLoop(this, this.#actions, otherSteps, this.#writer.refined);
   }

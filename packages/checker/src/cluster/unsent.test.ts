@@ -101,6 +101,18 @@ test.each([
   expect((await run(telling([bob], [1], { ...options, faults: stops }))).distinct).toBe(distinct);
 });
 
+test("a message need not be taken back, so a run may end before that", async () => {
+  const quiescent = { isGone: (s: View) => s.node("ada").up || s.messages.length === 0 };
+  const subject = telling([bob], [1], { faults: { crashStop: 2, duringSend: true }, quiescent });
+  expect((await run(subject)).verdict).toBe("violated");
+});
+
+test("the flat loop, which knows only deliveries, is not used", () => {
+  const loopWith = (duringSend: boolean) =>
+    systemOf(telling([bob], [1], { faults: { ...stops, duringSend } })).flatLoop?.();
+  expect([loopWith(false) === null, loopWith(true) === null]).toEqual([false, true]);
+});
+
 test("once a cluster has become synchronous, no message is taken back", async () => {
   const subject = telling([bob], [1], { network: { order: "fifo" }, synchrony: { timers: {} }, faults: stops });
   expect((await run(subject)).actions).toContainEqual(expect.objectContaining({ name: "unsend tell", taken: 1 }));

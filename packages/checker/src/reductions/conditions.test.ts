@@ -35,6 +35,15 @@ describe("dead messages", () => {
     ["an answer comes before the end of a run", answered, { quiescent: { claim: () => false } }],
     ["an answer comes before a deadlock", answered, { deadlock: "forbidden" }],
     ["a loss comes before a deadlock", ignored, { network: { loss: 1 }, deadlock: "forbidden" }],
+    [
+      "one is taken back before a deadlock",
+      ignored,
+      {
+        faults: { crashStop: 1, mayCrash: ["ada"], duringSend: true },
+        deadlock: "forbidden",
+        constraint: (s) => hasGone(s) || s.node("ada").up,
+      },
+    ],
     ["a delivery that consumes one is a step", ignored, { network: { consumes: true }, deadlock: "forbidden" }],
     [
       "only the last of many answers changes something",

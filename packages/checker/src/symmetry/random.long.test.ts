@@ -4,7 +4,7 @@ import type { Network } from "../cluster/cluster.ts";
 import type { Model } from "../model/model.ts";
 import { claimByClaim, engineFindings } from "../testing/agreement.ts";
 import { assertUntilEnough } from "../testing/enough.ts";
-import { randomCluster } from "../testing/random-cluster.ts";
+import { atTimesUnsent, randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
 import { compareReduced } from "../testing/reduced.ts";
 import type { Comparison } from "../testing/reduced.ts";
@@ -35,8 +35,8 @@ const clustersWith = (some: readonly Network[]) =>
 
 test("in random clusters, a search reduced by symmetry finds what a full one does, or refuses the symmetry", async () => {
   const all: SymmetryComparison[] = [];
-  const property = fc.property(clustersWith(networks), ({ subject }) => {
-    const { unclaimed, claims } = claimByClaim(subject());
+  const property = fc.property(clustersWith(networks), atTimesUnsent, ({ subject }, varied) => {
+    const { unclaimed, claims } = claimByClaim(varied(subject()));
     const depthMax = depthFor(unclaimed);
     for (const one of [unclaimed, ...claims]) all.push(compareSymmetric(one, depthMax));
   });

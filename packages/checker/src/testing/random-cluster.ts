@@ -324,7 +324,7 @@ export function randomCluster(
     }));
 }
 
-/** The cluster with `faults.duringSend`. That switches sleep sets and reductions off, so random clusters don't have it by themselves. */
+/** The cluster with `faults.duringSend`. That switches the flat loop and reductions off, so random clusters don't have it by themselves. */
 export function withUnsent({ options }: Cluster): Cluster {
   return { kind: "cluster", options: { ...options, faults: { ...options.faults, duringSend: true } } };
 }
