@@ -3,6 +3,7 @@
 import { EXIT } from "./exit.ts";
 import type { ExitCode } from "./exit.ts";
 import type { Expectation } from "./manifest.ts";
+import { boundOf } from "./report/unjudged.ts";
 import type { RunResult } from "./run.ts";
 
 /** A run's exit code, and its differences from the expectation. */
@@ -30,12 +31,13 @@ export function judge(result: RunResult, given: Expectation | null): Outcome {
   const isBroken = violated.length > 0;
   // With `--continue`, a limit may end the run after the expected violation.
   if (result.limit !== null) return { exitCode: EXIT.incomplete, differences: [] };
+  const bound = boundOf(result);
+  const within = bound === null ? "" : ` within the ${bound}`;
   const differences = [
     ...result.properties.flatMap(({ name, kind, verdict }) => {
       if (verdict !== "unreached") return [];
-      return [
-        kind === "quiescent" ? `${name} was not tested, since no state is quiescent` : `${name} was never reached`,
-      ];
+      const what = kind === "quiescent" ? "was not tested, since no state is quiescent" : "was never reached";
+      return [`${name} ${what}${within}`];
     }),
     ...(expect?.property !== undefined && !isBroken ? [notBroken(expect.property, result)] : []),
     ...boundsDifferences(result, expect?.bounded),

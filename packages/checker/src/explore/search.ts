@@ -5,6 +5,7 @@ import { loopOf } from "../diagram/from-trace.ts";
 import { keyOf } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import { REASON, unreachedText, violationText } from "../report/text.ts";
+import { boundOf } from "../report/unjudged.ts";
 import { open } from "../run.ts";
 import type { Progress, PropertyResult, RunResult } from "../run.ts";
 import { buildSpec, runSpec } from "../run-spec.ts";
@@ -77,7 +78,7 @@ function viewOf(walk: Walk, result: RunResult, isRunning: boolean): SearchView {
     isRunning,
     distinct,
     depth,
-    findings: properties.map((property) => findingOf(walk, property, isRunning, isConstrained)),
+    findings: properties.map((property) => findingOf(walk, property, isRunning, boundOf(result))),
     limit: isRunning ? "" : endOf(result),
     isConstrained,
     failure: failureOf(walk, failure),
@@ -99,7 +100,7 @@ function endOf({ limit, queued, fullHeap }: RunResult): string {
   return queued > 0 ? "then every property had its verdict" : "";
 }
 
-function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean, isConstrained: boolean): Finding {
+function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean, bound: string | null): Finding {
   const { kind, isOfNode, name, verdict, trace, ending } = property;
   const steps = trace === null ? null : walk.stepsOf(trace);
   const to = loopOf(trace ?? [], ending?.loop);
@@ -108,7 +109,7 @@ function findingOf(walk: Walk, property: PropertyResult, isRunning: boolean, isC
     ...(isOfNode === undefined ? {} : { isOfNode }),
     name,
     verdict,
-    text: textOf(property, isRunning, isConstrained),
+    text: textOf(property, isRunning, bound),
     steps,
     ...(trace === null || to === null ? {} : { loop: { from: trace.length - 1, to } }),
   };
@@ -128,7 +129,7 @@ const HOLDS: { readonly [kind in PropertyKind]: string } = {
   deadlock: "No state is a deadlock",
 };
 
-function textOf(property: PropertyResult, isRunning: boolean, isConstrained: boolean): string {
+function textOf(property: PropertyResult, isRunning: boolean, bound: string | null): string {
   const { name, kind, verdict, trace, isBounded } = property;
   switch (verdict) {
     case "violated":
@@ -138,9 +139,9 @@ function textOf(property: PropertyResult, isRunning: boolean, isConstrained: boo
     case "holds":
       if (isBounded === true) return "Holds in all runs that the model's bounds allow to go on.";
       if (property.keepsMessages === true) return `${HOLDS[kind]}, if a delivered message may arrive once more.`;
-      return `${HOLDS[kind]}${isConstrained ? " within the constraint" : ""}.`;
+      return `${HOLDS[kind]}${bound === null ? "" : ` within the ${bound}`}.`;
     case "unreached":
-      return `${unreachedText(name, kind)}${isConstrained ? " The search stayed within the constraint." : ""}`;
+      return unreachedText(name, kind, bound);
     case "unknown":
       if (isRunning) return "Not known yet.";
       return `Not known: the search ended before it had seen all states${kind === "deadlock" ? ", or a quiescent property is violated" : ""}.`;

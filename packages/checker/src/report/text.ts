@@ -16,6 +16,8 @@ import { labelLines, settledText } from "../valency/text.ts";
 import { isEqual } from "../values/equal.ts";
 import { isComplete } from "../run.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
+import { boundOf } from "./unjudged.ts";
+import type { Cut } from "./unjudged.ts";
 import { LOOKED_AT } from "./variety.ts";
 import { warningsOf } from "./warnings.ts";
 
@@ -68,7 +70,10 @@ function plural(n: number, noun: string): string {
 }
 
 /** Prints the counterexamples or the failure, if there are any. */
-export function reportTrace(console: Console, result: Pick<RunResult, "properties" | "failure" | "hasPrefix">): void {
+export function reportTrace(
+  console: Console,
+  result: Pick<RunResult, "properties" | "failure" | "hasPrefix"> & Partial<Cut>,
+): void {
   const { colors } = console;
   const heading = result.hasPrefix === true ? `\n${AFTER_PREFIX}\n` : "";
   for (const violated of result.properties) {
@@ -95,7 +100,7 @@ export function reportTrace(console: Console, result: Pick<RunResult, "propertie
   }
   for (const { name, kind, verdict } of result.properties) {
     if (verdict !== "unreached") continue;
-    console.report(colors.red(unreachedText(name, kind)));
+    console.report(colors.red(unreachedText(name, kind, boundOf(result))));
   }
 }
 
@@ -137,14 +142,17 @@ function endingText(ending: RunEnding | undefined, states: number, trace: Proper
   return `State ${states} is state ${next} again, and the steps from there may repeat for ever.`;
 }
 
-/** Why a property says nothing about the model. */
-export function unreachedText(name: string, kind: PropertyKind): string {
+/** Why a property says nothing about the model. @param bound see `boundOf` */
+export function unreachedText(name: string, kind: PropertyKind, bound: string | null): string {
   if (kind === "quiescent") {
-    return `Property ${name} is not tested: no state is quiescent, since in each of them something more can happen by itself.`;
+    return bound === null
+      ? `Property ${name} is not tested: no state is quiescent, since in each of them something more can happen by itself.`
+      : `Property ${name} is not tested: no state within the ${bound} is quiescent. Such states may lie beyond it.`;
   }
-  if (kind === "leadsTo") return `Property ${name} is not tested: no run has its condition and then its goal.`;
-  if (kind === "valency") return `Property ${name} is not tested: there are no two decisions to choose from.`;
-  return `Property ${name} is never reached: no state satisfies it.`;
+  const cut = bound === null ? "" : ` The search stayed within the ${bound}.`;
+  if (kind === "leadsTo") return `Property ${name} is not tested: no run has its condition and then its goal.${cut}`;
+  if (kind === "valency") return `Property ${name} is not tested: there are no two decisions to choose from.${cut}`;
+  return `Property ${name} is never reached: no state satisfies it.${cut}`;
 }
 
 /** Before a trace of more steps than this, its finding is printed as well as after it. */
@@ -229,7 +237,7 @@ export function reportCounts(console: Console, result: RunResult): void {
   if (result.hasPrefix === true)
     console.report("  The search began after the prefix, whose own states don't count for the verdict.");
   if (isConstrained) {
-    const cut = `The ${result.constraintName ?? "constraint"} kept states from being explored, and so all that comes after them.`;
+    const cut = `The ${boundOf(result)} kept states from being explored, and so all that comes after them.`;
     console.report(console.colors.yellow(`  ${cut}`));
   }
   const { average, least, most, percentile95 } = outdegree(result.outdegrees);
