@@ -119,7 +119,7 @@ test("a run that a bound now cuts short is not said to be judged", async () => {
   const { stdout, code } = await workplace.check("replay", "cut.json");
   expect([code, ...stdout.trimEnd().split("\n").slice(-2)]).toEqual([
     EXIT.ok,
-    "done holds today in all runs that were judged.",
+    "done holds today in all runs that were judged, but only within the constraint. The bug may still lie beyond it.",
     "Not judged for done: runs that go beyond the model's bounds.",
   ]);
 });

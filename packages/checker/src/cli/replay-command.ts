@@ -18,10 +18,10 @@ import { Linker } from "../mutants/linker.ts";
 import { loadMutantSpec } from "../mutants/load-mutant.ts";
 import { misfitText } from "../refinement/text.ts";
 import { reportSteps, reportTrace } from "../report/text.ts";
-import { unjudgedNotes } from "../report/unjudged.ts";
+import { boundOf, onlyWithin, unjudgedNotes } from "../report/unjudged.ts";
 import { isAboutRuns, levelsTo, PROPERTY_KINDS } from "../properties.ts";
 import { open } from "../run.ts";
-import type { Progress, PropertyResult } from "../run.ts";
+import type { Progress, PropertyResult, RunResult } from "../run.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
 import { fromItf } from "../trace/itf.ts";
 import type { TraceOrigin } from "../trace/itf.ts";
@@ -140,12 +140,18 @@ async function searchAgain(
     if (result.fullHeap !== undefined) console.report(console.colors.yellow(result.fullHeap));
     return EXIT.incomplete;
   }
-  const notes = unjudgedNotes(result);
-  console.report(
-    console.colors.green(`${property} holds today in all ${traces}${notes.length === 0 ? "" : " that were judged"}.`),
-  );
-  for (const note of notes) console.report(note);
+  reportHolding(console, property, traces, result);
   return EXIT.ok;
+}
+
+/** Prints that the search has not found the bug. @param traces what it has looked at, in words */
+export function reportHolding(console: Console, property: string, traces: string, result: RunResult): void {
+  const notes = unjudgedNotes(result);
+  const holds = `${property} holds today in all ${traces}${notes.length === 0 ? "" : " that were judged"}`;
+  const bound = boundOf(result);
+  const { green, yellow } = console.colors;
+  console.report(bound === null ? green(`${holds}.`) : yellow(`${holds}, but ${onlyWithin(bound)}`));
+  for (const note of notes) console.report(note);
 }
 
 /** The property as the drawing shows it. A saved trace does not tell from which state on a goal is not met. */

@@ -1,10 +1,13 @@
 /** Reports say when a bound has cut a search or a run. */
 
-import { expect, test } from "vitest";
+import { createColors } from "picocolors";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { reportHolding } from "../cli/replay-command.ts";
 import { judge } from "../expectation.ts";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
 import { run } from "../run.ts";
+import { toSurvive } from "../vitest/matchers.ts";
 import { collected } from "./console.ts";
 import { reportTrace } from "./text.ts";
 
@@ -33,4 +36,27 @@ test("states that were not reached may lie beyond the bound", async () => {
     "ends was not tested, since no state is quiescent within the bound unwrittenMax",
     "goal was never reached within the bound unwrittenMax",
   ]);
+});
+
+test("a replay whose search was cut is not green", async () => {
+  const colors = createColors(true);
+  const linesOf = async (max: number): Promise<readonly string[]> => {
+    const result = await run(counter(max));
+    return collected((console) => reportHolding({ ...console, colors }, "isFine", "traces", result));
+  };
+  expect(await linesOf(3)).toEqual([colors.green("isFine holds today in all traces.")]);
+  expect(await linesOf(1)).toEqual([
+    colors.yellow("isFine holds today in all traces, but only within the constraint. The bug may still lie beyond it."),
+  ]);
+});
+
+test.each([
+  [1, [["isFine holds only within the constraint. The bug may still lie beyond it."]]],
+  [3, []],
+])("toSurvive passes with numbers up to %i, and warns if its search was cut", async (max, warnings) => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const steps = ["count", "count", "count"];
+  expect((await toSurvive(counter(max), { property: "isFine", kind: "always", steps })).pass).toBe(true);
+  expect(warn.mock.calls).toEqual(warnings);
 });

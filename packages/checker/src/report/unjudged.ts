@@ -21,3 +21,8 @@ export function unjudgedNotes({ properties }: Pick<RunResult, "properties">): re
 export function boundOf({ isConstrained, constraintName = "constraint" }: Partial<Cut>): string | null {
   return isConstrained === true ? constraintName : null;
 }
+
+/** Follows "holds" if a bound has cut the search for a known bug. */
+export function onlyWithin(bound: string): string {
+  return `only within the ${bound}. The bug may still lie beyond it.`;
+}

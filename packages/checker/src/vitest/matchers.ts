@@ -18,6 +18,7 @@ import { isAboutRuns, levelsTo, PROPERTY_KINDS } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import { collected } from "../report/console.ts";
 import { reportTrace } from "../report/text.ts";
+import { boundOf, onlyWithin } from "../report/unjudged.ts";
 import { warningsOf } from "../report/warnings.ts";
 import type { RunLimits, RunResult } from "../run.ts";
 import { runSpec } from "../run-spec.ts";
@@ -145,7 +146,11 @@ export async function toSurvive(
   }
   const limits = isAboutRuns(kind) ? {} : { depthMax: levelsTo(steps.length + 1, kind) };
   const result = await searchForOne(spec, property, (only) => runSpec("the spec", only, values, limits));
-  return matched(result, this, property);
+  const match = matched(result, this, property);
+  const bound = boundOf(result);
+  // With `.not`, a search without a verdict has `pass` too.
+  if (match.pass && !isNegated(this) && bound !== null) warn([`${property} holds ${onlyWithin(bound)}`]);
+  return match;
 }
 
 /** @param mayEndAtDepth whether a search to `depthMax` is enough */
