@@ -7,11 +7,13 @@ import { commandLine, quoted } from "../report/command-line.ts";
  * path of that form must begin with `./` or end in `.ts`.
  *
  * @param folder the folder of `--specs`
+ * @param line the whole command line. Only it shows the order of the assignments, of which the last one counts.
  */
 export function separateWords(
   words: readonly string[],
   set: readonly string[],
   folder?: string,
+  line: readonly string[] = process.argv,
 ): { readonly specs: readonly string[]; readonly assignments: readonly string[] } {
   const more = words.filter((word) => /^[A-Za-z_][\w-]*=/.test(word) && !isPath(word));
   const specs = words.filter((word) => !more.includes(word));
@@ -22,5 +24,6 @@ export function separateWords(
   if (specs.length === 0) {
     throw new UserError(EXIT.usage, `No spec is named. \`${commandLine(["list"], folder)}\` shows them.`);
   }
-  return { specs, assignments: [...set, ...more] };
+  const placeOf = (word: string): number => line.findLastIndex((own) => own === word || own === `--set=${word}`);
+  return { specs, assignments: [...set, ...more].toSorted((a, b) => placeOf(a) - placeOf(b)) };
 }
