@@ -41,6 +41,7 @@ const cell = z.object({
   row: z.record(z.string(), parameter),
   column: parameter,
   answers: z.record(z.string(), z.enum(["yes", "bounded", "no", "unknown", "lacking"])),
+  constrainedClaims: z.array(z.string()).exactOptional(),
   broken: z.array(z.object({ claim: z.string(), steps: z.int() })),
 });
 

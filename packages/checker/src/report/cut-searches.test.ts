@@ -9,6 +9,7 @@ import type { Model } from "../model/model.ts";
 import { run } from "../run.ts";
 import { toSurvive } from "../vitest/matchers.ts";
 import { collected } from "./console.ts";
+import { cellOf, matrixJson, reportMatrix } from "./matrix.ts";
 import { reportTrace } from "./text.ts";
 
 /** Counts up to 3, with a constraint that allows numbers up to `max`. */
@@ -59,4 +60,22 @@ test.each([
   const steps = ["count", "count", "count"];
   expect((await toSurvive(counter(max), { property: "isFine", kind: "always", steps })).pass).toBe(true);
   expect(warn.mock.calls).toEqual(warnings);
+});
+
+test("a matrix marks a quiescent property of a cut search, also in a shared cell, and JSON keeps its yes", async () => {
+  const matrix = { rows: [], columns: "column", claims: { end: ["ends"], safe: ["isFine"] } };
+  const whole = await run(counter(3, { quiescent: { ends: () => true } }));
+  const cut = { ...whole, isConstrained: true };
+  const cells = Object.entries({ whole: [whole], cut: [cut], both: [cut, whole] }).flatMap(([column, results]) =>
+    results.map((result) => cellOf(matrix, { model: "m", parameters: { column }, result })),
+  );
+  const table = { spec: "counter", matrix, cells };
+  expect(collected((console) => reportMatrix(console, table)).slice(1)).toEqual([
+    "yes  yes  yes* yes  yes* yes",
+    "\nEach cell answers: end? safe?",
+    "* in all runs that the model's bounds allow to go on",
+  ]);
+  const yes = { model: "m", end: "yes", safe: "yes" };
+  const marked = { ...yes, constrainedClaims: ["end"] };
+  expect(JSON.parse(matrixJson(table)).matrix.rows).toEqual([{ cells: { whole: yes, cut: marked, both: marked } }]);
 });

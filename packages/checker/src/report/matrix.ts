@@ -6,12 +6,13 @@ import type { RunResult } from "../run.ts";
 import type { Matrix, ParameterValues, ParameterValue } from "../spec.ts";
 import { commandLine } from "./command-line.ts";
 import type { Console } from "./console.ts";
+import type { Cut } from "./unjudged.ts";
 
 /** One model that has been run. */
 export interface MatrixRun {
   readonly model: string;
   readonly parameters: ParameterValues;
-  readonly result: Pick<RunResult, "properties">;
+  readonly result: Pick<RunResult, "properties"> & Partial<Cut>;
 }
 
 /**
@@ -28,6 +29,8 @@ export interface Cell {
   readonly column: ParameterValue;
   /** By claim. */
   readonly answers: { readonly [claim: string]: Answer };
+  /** The claims with a `quiescent` property, if a constraint has cut the search. Their `yes` is printed as `bounded`. */
+  readonly constrainedClaims?: readonly string[];
   /** The claims that break, each with the number of steps to that. */
   readonly broken: readonly { readonly claim: string; readonly steps: number }[];
 }
@@ -57,14 +60,21 @@ export function unknownCellOf(
 
 export function cellOf(matrix: Matrix, { result, ...run }: MatrixRun): Cell {
   const { claims } = matrix;
+  // A run that the constraint cuts might have led to another quiescent state.
+  const cut = result.properties.filter(({ kind }) => kind === "quiescent" && result.isConstrained === true);
   return {
     ...unknownCellOf(matrix, run),
+    ...constrained(Object.keys(claims).filter((claim) => cut.some(({ name }) => claims[claim]?.includes(name)))),
     answers: Object.fromEntries(Object.entries(claims).map(([claim, names]) => [claim, answerOf(names, result)])),
     broken: Object.entries(claims).flatMap(([claim, names]) => {
       const trace = result.properties.find((own) => own.verdict === "violated" && names.includes(own.name))?.trace;
       return trace === undefined ? [] : [{ claim, steps: Math.max(0, (trace?.length ?? 0) - 1) }];
     }),
   };
+}
+
+function constrained(claims: readonly string[] = []): Pick<Cell, "constrainedClaims"> {
+  return claims.length === 0 ? {} : { constrainedClaims: [...new Set(claims)] };
 }
 
 function answerOf(names: readonly string[], { properties }: MatrixRun["result"]): Answer {
@@ -108,7 +118,13 @@ function together(one: Cell, other: Cell): Cell {
     const worst = WORST_FIRST.find((answer) => answer === one.answers[claim] || answer === other.answers[claim]);
     return [claim, worst ?? "unknown"] as const;
   });
-  return { ...(one.broken.length > 0 ? one : other), answers: Object.fromEntries(answers) };
+  const cut = constrained([one, other].flatMap(({ constrainedClaims = [] }) => constrainedClaims));
+  return { ...(one.broken.length > 0 ? one : other), ...cut, answers: Object.fromEntries(answers) };
+}
+
+function printedAnswer(cell: Cell | undefined, claim: string): Answer {
+  const answer = cell?.answers[claim] ?? "unknown";
+  return answer === "yes" && cell?.constrainedClaims?.includes(claim) === true ? "bounded" : answer;
 }
 
 const TEXTS: { readonly [A in Answer]: string } = { yes: "yes", bounded: "yes*", no: "no", unknown: "-", lacking: "-" };
@@ -126,7 +142,7 @@ export function reportMatrix(console: Console, { spec, specs, matrix, cells: all
       ...matrix.rows.map((name) => String(parameters[name])),
       ...columns.map((column) => {
         const cell = cells.find((other) => other.column === column);
-        const texts = claims.map((claim) => TEXTS[cell?.answers[claim] ?? "unknown"]);
+        const texts = claims.map((claim) => TEXTS[printedAnswer(cell, claim)]);
         return texts.map((text, at) => text.padEnd(wide[at] ?? 0)).join(" ");
       }),
     ]),
@@ -141,7 +157,7 @@ export function reportMatrix(console: Console, { spec, specs, matrix, cells: all
       .trimEnd();
     console.report(index === 0 ? colors.bold(line) : painted(line));
   }
-  const texts = rows.flatMap(({ cells }) => cells.flatMap(({ answers }) => Object.values(answers)));
+  const texts = rows.flatMap(({ cells }) => cells.flatMap((cell) => claims.map((claim) => printedAnswer(cell, claim))));
   console.report(`\nEach cell answers: ${claims.map((claim) => `${claim}?`).join(" ")}`);
   if (texts.includes("bounded")) console.report("* in all runs that the model's bounds allow to go on");
   if (texts.includes("unknown"))
@@ -171,7 +187,12 @@ export function matrixJson({ spec, matrix, cells: all }: Table): string {
     Object.fromEntries(Object.entries(answers).map(([claim, own]) => [claim, own === "lacking" ? "unknown" : own]));
   const rows = rowsOf(all).map(({ parameters, cells }) => ({
     ...parameters,
-    cells: Object.fromEntries(cells.map((cell) => [String(cell.column), { model: cell.model, ...known(cell) }])),
+    cells: Object.fromEntries(
+      cells.map((cell) => [
+        String(cell.column),
+        { model: cell.model, ...constrained(cell.constrainedClaims), ...known(cell) },
+      ]),
+    ),
   }));
   return JSON.stringify({ spec, matrix: { columns: matrix.columns, claims: Object.keys(matrix.claims), rows } });
 }
