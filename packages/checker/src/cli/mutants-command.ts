@@ -9,6 +9,7 @@ import { loadSpec } from "../catalog/load.ts";
 import type { Mutant, MutantReference } from "../mutants/mutant.ts";
 import type { RunResult } from "../run.ts";
 import { reportTrace } from "../report/text.ts";
+import { boundOf } from "../report/unjudged.ts";
 import { count, openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { EXIT, gravest, UserError } from "../exit.ts";
@@ -143,5 +144,8 @@ function faultOf(mutant: Mutant, result: RunResult, breaksUnedited: boolean): st
   if (caught !== null) return null;
   if (result.failure !== null) return `It fails before ${property} can break: ${result.failure.error.message}`;
   const isReached = result.properties.some(({ verdict }) => verdict === "reached");
-  return `It survives: ${property} ${isReached ? "is still reached" : `does not break (${result.verdict})`}.`;
+  if (isReached) return `It survives: ${property} is still reached.`;
+  const bound = boundOf(result);
+  const cut = bound === null ? "" : ` The ${bound} has cut the search, so the bug may lie beyond it.`;
+  return `It survives: ${property} does not break (${result.verdict}).${cut}`;
 }

@@ -2,6 +2,7 @@
 
 import { createColors } from "picocolors";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { reportMutant } from "../cli/mutants-command.ts";
 import { reportHolding } from "../cli/replay-command.ts";
 import { judge } from "../expectation.ts";
 import { model, value } from "../model/model.ts";
@@ -78,4 +79,19 @@ test("a matrix marks a quiescent property of a cut search, also in a shared cell
   const yes = { model: "m", end: "yes", safe: "yes" };
   const marked = { ...yes, constrainedClaims: ["end"] };
   expect(JSON.parse(matrixJson(table)).matrix.rows).toEqual([{ cells: { whole: yes, cut: marked, both: marked } }]);
+});
+
+test.each([
+  [1, " The constraint has cut the search, so the bug may lie beyond it."],
+  [3, ""],
+])("the reason why a mutant survives with numbers up to %i", async (max, more) => {
+  const edit = { file: "", find: "", replace: "" };
+  const mutant = { id: "1", about: "", source: "", ...edit, parameters: {}, property: "isFine" };
+  const files = { name: "counter", specFile: "", manifestFile: "", mutantsFile: "" };
+  const ended = { parameters: {}, result: await run(counter(max)), breaksUnedited: false };
+  const reason = `It survives: isFine does not break (holds).${more}`;
+  const lines = collected((console) => {
+    expect(reportMutant(console, { type: "mutant", files, mutant }, ended).reason).toBe(reason);
+  });
+  expect(lines.at(-1)?.trim()).toBe(reason);
 });
