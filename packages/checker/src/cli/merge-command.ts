@@ -83,7 +83,15 @@ const schema: z.ZodType<ShardResults> = z.object({
   size: z.int().nonnegative().max(SIZE_MAX),
   seconds: z.number(),
   results: z.array(
-    z.object({ index: z.int(), exitCode, report: z.string(), outcome, table, runs: z.int().exactOptional() }),
+    z.object({
+      index: z.int(),
+      exitCode,
+      report: z.string(),
+      outcome,
+      table,
+      runs: z.int().exactOptional(),
+      constrainedRuns: z.int().exactOptional(),
+    }),
   ),
 });
 

@@ -71,6 +71,8 @@ export interface WorkResult {
   readonly table?: Table;
   /** The number of random runs that ended, if it is a part of a simulation. */
   readonly runs?: number;
+  /** How many of them a constraint has ended, if any. */
+  readonly constrainedRuns?: number;
 }
 
 /** The content of a file of results. */
@@ -111,8 +113,9 @@ export interface Verdict {
   /** Sentences on runs that were not judged. */
   readonly notes?: readonly string[];
   readonly warnings?: readonly string[];
-  /** The number of random runs that ended. */
+  /** The number of random runs that ended, and of those that a constraint has ended. */
   readonly runs?: number;
+  readonly constrainedRuns?: number;
   /** Draws the counterexample, if it has one. */
   readonly draw?: (() => Promise<Diagram>) | null;
 }
@@ -289,7 +292,7 @@ export class ShardRun {
   /** Everything reported since the last call belongs to this piece of work. */
   end(
     index: number,
-    { exitCode, reason, seconds, notes = [], warnings = [], runs, draw = null }: Verdict,
+    { exitCode, reason, seconds, notes = [], warnings = [], runs, constrainedRuns = 0, draw = null }: Verdict,
     table?: Table,
   ): void {
     const { title, spec, file } = this.#all[index] as Work;
@@ -298,7 +301,14 @@ export class ShardRun {
     const noted = { ...(notes.length === 0 ? {} : { notes }), ...(warnings.length === 0 ? {} : { warnings }) };
     const outcome = { spec, file: relative(".", file), title, exitCode, seconds, reason, report, ...noted };
     const more = { ...(table === undefined ? {} : { table }), ...(runs === undefined ? {} : { runs }) };
-    this.#results.push({ index, exitCode, report, outcome, ...more });
+    this.#results.push({
+      index,
+      exitCode,
+      report,
+      outcome,
+      ...more,
+      ...(constrainedRuns === 0 ? {} : { constrainedRuns }),
+    });
     if (exitCode !== EXIT.ok && isGitHub(process.env)) {
       this.console.note(annotationOf(outcome, process.env));
       if (draw !== null) this.#drawings.set(title, draw);

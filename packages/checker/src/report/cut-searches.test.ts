@@ -8,9 +8,12 @@ import { judge } from "../expectation.ts";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
 import { run } from "../run.ts";
+import { simulate } from "../simulation/simulate.ts";
+import { partVerdictOf } from "../simulation/verdict.ts";
 import { toSurvive } from "../vitest/matchers.ts";
 import { collected } from "./console.ts";
 import { cellOf, matrixJson, reportMatrix } from "./matrix.ts";
+import { joinedSimulationText, reportSimulation, simulationJson } from "./simulation.ts";
 import { reportTrace } from "./text.ts";
 
 /** Counts up to 3, with a constraint that allows numbers up to `max`. */
@@ -94,4 +97,18 @@ test.each([
     expect(reportMutant(console, { type: "mutant", files, mutant }, ended).reason).toBe(reason);
   });
   expect(lines.at(-1)?.trim()).toBe(reason);
+});
+
+test.each([
+  [1, 5, ["  The constraint ended 5 of 5 runs early."], "A constraint or unwrittenMax ended 10 of them early."],
+  [3, undefined, [], undefined],
+])("a simulation with numbers up to %i counts the runs that were cut, also in parts", async (max, cut, lines, sum) => {
+  const limits = { runsMax: 5 };
+  const result = await simulate(counter(max), limits);
+  const report = collected((console) => reportSimulation(console, result, ""));
+  expect(report.filter((line) => line.includes("early"))).toEqual(lines);
+  expect(JSON.parse(simulationJson("", "", {}, result, new Map(), new Map())).constrainedRuns).toBe(cut);
+  const parts = [0, 1].map((index) => ({ index, report: "", ...partVerdictOf(result, limits, undefined) }));
+  const [joined = ""] = collected((console) => console.report(joinedSimulationText(console, parts, 10, 0, "")));
+  expect(/A constraint.*early\./.exec(joined)?.[0]).toBe(sum);
 });

@@ -12,7 +12,7 @@ import type { ParameterValues } from "../spec.ts";
 
 /** @param command repeats the simulation, but for its options */
 export function reportSimulation(console: Console, result: SimulationResult, command: string): void {
-  const { properties, found, runs, steps, distinct, seconds } = result;
+  const { properties, found, runs, steps, distinct, seconds, constrainedRuns, constraintName } = result;
   const { colors } = console;
   const width = properties.reduce((most, { kind }) => Math.max(most, kind.length), "sometimes".length);
   for (const { name, kind, verdict, trace } of properties) {
@@ -32,6 +32,10 @@ export function reportSimulation(console: Console, result: SimulationResult, com
   );
   if (result.hasPrefix === true)
     console.report("  The runs began after the prefix, whose own states don't count for the verdict.");
+  if (constrainedRuns !== undefined)
+    console.report(
+      colors.yellow(`  The ${constraintName} ended ${count(constrainedRuns)} of ${count(runs)} runs early.`),
+    );
   for (const sentence of result.warnings ?? []) console.report(colors.yellow(`  Warning: ${sentence}`));
   if (found === null) {
     console.report(
@@ -64,7 +68,9 @@ export function joinedSimulationText(
 ): string {
   const runs = results.reduce((sum, result) => sum + (result.runs ?? 0), 0);
   const share = planned === null || runs >= planned ? count(runs) : `${count(runs)} of ${count(planned)}`;
-  const total = `${share} runs ended, ${effort}.`;
+  const constrained = results.reduce((sum, result) => sum + (result.constrainedRuns ?? 0), 0);
+  const cut = constrained === 0 ? "" : ` A constraint or unwrittenMax ended ${count(constrained)} of them early.`;
+  const total = `${share} runs ended, ${effort}.${cut}`;
   if (code === EXIT.ok) {
     return `${colors.green("No unexpected violation")}: ${total} That proves nothing about the states that these runs did not reach.`;
   }
@@ -101,10 +107,12 @@ export function simulationJson(
   spec: string,
   model: string,
   parameters: ParameterValues,
-  { runs, steps, distinct, seconds, properties, failure, found, coverage, warnings, hasPrefix }: SimulationResult,
+  result: SimulationResult,
   traceFiles: ReadonlyMap<string, string>,
   pictures: ReadonlyMap<string, object>,
 ): string {
+  const { runs, steps, distinct, seconds, properties, failure, found, coverage, warnings, hasPrefix, constrainedRuns } =
+    result;
   const isViolated = properties.some(({ verdict }) => verdict === "violated");
   return JSON.stringify({
     spec,
@@ -123,6 +131,7 @@ export function simulationJson(
     ...(found === null ? {} : { seed: found.seed }),
     ...(failure === null ? {} : { error: failure.error.message }),
     coverage,
+    ...(constrainedRuns === undefined ? {} : { constrainedRuns }),
     ...(hasPrefix === true ? { prefix: true } : {}),
     ...(warnings === undefined ? {} : { warnings }),
   });

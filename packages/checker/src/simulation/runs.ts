@@ -22,6 +22,8 @@ export class Runs {
   /** The number of finished runs, and of all their steps. */
   count = 0;
   steps = 0;
+  /** The number of runs that the constraint has ended. */
+  constrained = 0;
   fault: Fault | null = null;
   /** Whether any state satisfied the constraint. */
   hasEntered = false;
@@ -127,7 +129,10 @@ export class Runs {
     if (violated !== null) return this.#violate({ kind: "always", name: violated.name });
     const misfit = isInitial ? brokenBeginning(system) : firstFalse(system.refines);
     if (misfit !== null) return this.#violate({ kind: "refines", name: misfit.name });
-    if (system.constraint?.test() === false) return false;
+    if (system.constraint?.test() === false) {
+      this.constrained++;
+      return false;
+    }
     this.hasEntered = true;
     if (this.#visited.size < this.#countedMax) this.#countState(lo, hi);
     if (length > this.#words.length) this.#words = new Int32Array(2 * length);

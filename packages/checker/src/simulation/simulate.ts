@@ -62,6 +62,10 @@ export interface SimulationResult extends SimulationProgress {
   readonly warnings?: readonly string[];
   /** Present if the runs began after a cluster's prefix. */
   readonly hasPrefix?: true;
+  /** The number of runs that the constraint or `unwrittenMax` has ended. Absent if there is none. */
+  readonly constrainedRuns?: number;
+  /** What reports call that bound. Present together with `constrainedRuns`. */
+  readonly constraintName?: string;
 }
 
 export const STEPS_MAX = 500;
@@ -143,6 +147,7 @@ export async function simulateWith(
     ...progress(),
     ...(warnings.length === 0 ? {} : { warnings }),
     ...(subject.kind === "cluster" && hasPrefix(subject.options) ? { hasPrefix: true } : {}),
+    ...(runs.constrained === 0 ? {} : { constrainedRuns: runs.constrained, constraintName: constraintName(system) }),
     properties,
     failure: fault?.type === "failed" ? { error: fault.error, trace: trace ?? [] } : null,
     found: fault === null ? null : { seed: runs.seed, steps: path.length - 1 },

@@ -24,10 +24,10 @@ export function partVerdictOf(
   expected: string | undefined,
 ): Verdict {
   const { runsMax = Number.POSITIVE_INFINITY, millisecondsMax = Number.POSITIVE_INFINITY } = limits;
-  const { found, runs, seconds, warnings = [] } = result;
+  const { found, runs, seconds, warnings = [], constrainedRuns = 0 } = result;
   const isStopped = found === null && runs < runsMax && seconds < millisecondsMax / 1000;
   const exitCode = isStopped ? EXIT.incomplete : exitCodeOf(result, expected);
-  return { exitCode, reason: reasonOf(result, exitCode), seconds, warnings, runs };
+  return { exitCode, reason: reasonOf(result, exitCode), seconds, warnings, runs, constrainedRuns };
 }
 
 function reasonOf({ failure, properties }: SimulationResult, exitCode: ExitCode): string {
