@@ -201,3 +201,15 @@ test("a violation stays if the search for a shorter trace is stopped, or finds n
     name: "staysClosed",
   });
 });
+
+test("shortcuts are not said to be given up for a shorter trace if none was taken", () => {
+  const subject = cluster({ ...house(true).options, quiescent: { ends: () => true } });
+  const reduction = new Reduction(new ClusterSystem(subject, new Hasher(0)), {}, null, false, 1);
+  let explorer = reduction.begin();
+  while (!explorer.done) {
+    explorer.advance(1);
+    explorer = reduction.follow(explorer);
+  }
+  expect(reduction.findings(explorer).ending).toMatchObject({ name: "staysClosed" });
+  expect(reduction.report).toMatchObject({ on: ["dead messages"], off: [] });
+});

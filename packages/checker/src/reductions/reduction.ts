@@ -247,7 +247,8 @@ export class Reduction {
     if (isRefuted || shortcuts.wereMisread) return this.#explore(true);
     if (ending !== null && ending.type !== "limit") {
       this.#found = this.findings(explorer).ending;
-      this.#shortened = [`${shortcuts.on.join(" and ")}: the trace is shorter without them`];
+      const { on } = shortcuts;
+      if (on.length > 0) this.#shortened = [`${on.join(" and ")}: the trace is shorter without them`];
       shortcuts.unread.end();
       this.#shortcuts = null;
       return this.#explore(true);
