@@ -143,7 +143,7 @@ function endingText(ending: RunEnding | undefined, states: number, trace: Proper
 }
 
 /** Why a property says nothing about the model. @param bound see `boundOf` */
-export function unreachedText(name: string, kind: PropertyKind, bound: string | null): string {
+export function unreachedText(name: string, kind: PropertyKind, bound: string | null = null): string {
   if (kind === "quiescent") {
     return bound === null
       ? `Property ${name} is not tested: no state is quiescent, since in each of them something more can happen by itself.`
