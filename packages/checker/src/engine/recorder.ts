@@ -208,6 +208,11 @@ export class Recorder {
     return sample;
   }
 
+  /** The running function has compared a set variable with a list of its items in another order. */
+  onSetOrder(variable: string): void {
+    this.missingFields?.onSetOrder(this.#reader, variable);
+  }
+
   /** Notes the missing fields that a predicate reads. Its answers are cached, so a call of the whole function would not show them. */
   watch<T>(predicate: (item: T) => unknown, item: T): void {
     this.apart(() => this.missingFields?.watchNow<[T]>(this.#reader, [item], predicate));

@@ -1,5 +1,6 @@
 import type { Plain } from "@quorate/core";
 import type { OwnFields } from "../engine/named.ts";
+import { isEqual, ON_UNEQUAL } from "../values/equal.ts";
 import { insist } from "../values/purity.ts";
 
 const NAMES = ["size", "has", "keys"];
@@ -15,10 +16,13 @@ export class SetFields implements OwnFields {
   readonly names: readonly string[] = NAMES;
   readonly #items: () => readonly Plain[];
   readonly #has: (item: Plain) => boolean;
+  readonly #onOtherOrder: (() => void) | undefined;
   #last: "size" | "size, has" | null = null;
 
-  constructor(items: () => readonly Plain[], contains: (item: Plain) => boolean) {
+  /** @param onOtherOrder is called if `isEqual` compares the set with a list of its items in another order */
+  constructor(items: () => readonly Plain[], contains: (item: Plain) => boolean, onOtherOrder?: () => void) {
     this.#items = items;
+    this.#onOtherOrder = onOtherOrder;
     // If it were assigned where it is written, V8 would put it among the old objects.
     const has = (item: Plain): boolean => {
       this.#last = null;
@@ -40,10 +44,18 @@ export class SetFields implements OwnFields {
         this.#last = null;
         return () => (isForSet ? keysOrItems([...this.#items()]) : [...this.#items()].keys());
       }
+      case ON_UNEQUAL:
+        return (list: readonly unknown[]) => {
+          if (hasSameItems(this.#items(), list)) this.#onOtherOrder?.();
+        };
       default:
         return undefined;
     }
   }
+}
+
+function hasSameItems(set: readonly Plain[], list: readonly unknown[]): boolean {
+  return set.length === list.length && set.every((item) => list.some((other) => isEqual(other, item)));
 }
 
 /**

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { run } from "../run.ts";
+import { isEqual } from "../values/equal.ts";
 import { model, setOf } from "./model.ts";
 
 test.each<[string, unknown, string]>([
@@ -29,4 +30,26 @@ test("adding an item that is there, or removing one that is not, leads to no oth
     },
   );
   expect(await run(subject, { statesMax: 100 })).toMatchObject({ verdict: "holds", distinct: 4, generated: 17 });
+});
+
+test.each([
+  [[9, 10], 1],
+  [[10, 9], 0],
+  [[9, 11], 0],
+  [[9, 9], 0],
+  [[9, 10, 11], 0],
+])("isEqual of the set of 9 and 10 and the list %j gives %i warnings", async (list, count) => {
+  const subject = model(
+    { done: setOf([9, 10]) },
+    {
+      actions: () => ({}),
+      deadlock: "allowed",
+      sometimes: { left: (s) => !isEqual(s.done, list), right: (s) => !isEqual(list, s.done) },
+    },
+  );
+  const { missingFields = [] } = await run(subject);
+  for (const name of ["left", "right"]) {
+    const start = `${name} compares the set done with a list of its items in another order`;
+    expect(missingFields.filter((warning) => warning.includes(start))).toHaveLength(count);
+  }
 });

@@ -53,10 +53,11 @@ export function modelView(
       }
       case "set": {
         const contains = membershipIn(name, layout, context);
+        const onOtherOrder = (): void => recorder.onSetOrder(name);
         define(
           state,
           name,
-          perEvaluation(recorder, () => setOf(name, layout, tuples, context, contains)),
+          perEvaluation(recorder, () => setOf(name, layout, tuples, context, contains, onOtherOrder)),
         );
         break;
       }
@@ -88,6 +89,7 @@ function setOf(
   tuples: Tuples,
   context: ViewContext,
   contains: Contains,
+  onOtherOrder: () => void,
 ): readonly Plain[] {
   const { elements } = layout;
   const { recorder } = context;
@@ -101,7 +103,7 @@ function setOf(
       value: (element) => recorder.give(elements.value(element).item),
       encoding: (element) => elements.encoding(element),
     },
-    new SetFields(() => set, contains),
+    new SetFields(() => set, contains, onOtherOrder),
   );
   return set;
 }

@@ -21,8 +21,18 @@ export function compare(a: unknown, b: unknown): "equal" | "reordered" | "differ
  */
 export function isEqual(a: unknown, b: unknown): boolean {
   comparesOrder = false;
-  return isEqualAt(a, b, 0);
+  if (isEqualAt(a, b, 0)) return true;
+  if (Array.isArray(a) && Array.isArray(b)) {
+    (a as Compared)[ON_UNEQUAL]?.(b);
+    (b as Compared)[ON_UNEQUAL]?.(a);
+  }
+  return false;
 }
+
+/** The method by which a set variable learns of a list that it does not equal. It is the same in the copy of this file that a spec imports. */
+export const ON_UNEQUAL: unique symbol = Symbol.for("quorate.on-unequal");
+
+type Compared = { readonly [ON_UNEQUAL]?: (list: readonly unknown[]) => void };
 
 function isEqualAt(a: unknown, b: unknown, depth: number): boolean {
   if (a === b) return true;

@@ -2,7 +2,8 @@
  * Fields that a spec's functions look for in records that lack them. Some records may lack a field that others have. But one that no
  * state has is misspelt, or can't occur: it is always undefined, and a property may hold only for that.
  *
- * The report's other warnings are kept here too, so that they reach checkpoints and other threads: see `onSharing`, `onIdentity`, `onEqualWrite` and `onNodeState`.
+ * The report's other warnings are kept here too, so that they reach checkpoints and other threads: see `onSharing`, `onIdentity`, `onSetOrder`,
+ * `onEqualWrite` and `onNodeState`.
  */
 
 import { didYouMean } from "@quorate/core/words";
@@ -102,6 +103,12 @@ export class MissingFields {
   /** A predicate of `reader` gives another answer for an equal copy of an item. */
   onIdentity(reader: string): void {
     this.#missing.set(`${reader} compares by identity`, { reader, field: null, says: IDENTITY });
+  }
+
+  /** `reader` has given `isEqual` a set variable, and a list of its items in another order. */
+  onSetOrder(reader: string, variable: string): void {
+    const says = `compares the set ${variable} with a list of its items in another order, so isEqual is false. Use the set's size and has.`;
+    this.#missing.set(`${reader} orders ${variable}`, { reader, field: null, says });
   }
 
   /** See `Change.writesEqual`. */
