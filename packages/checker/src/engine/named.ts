@@ -9,6 +9,7 @@ import { didYouMean } from "@quorate/core/words";
 import { DEPTH_MAX } from "../values/encode.ts";
 import { PROBES } from "../values/missing-fields.ts";
 import { insist } from "../values/purity.ts";
+import { isSearch, searchByContent } from "./search-by-content.ts";
 
 /**
  * Only the records and lists created here have this field. They read the state on access, so a state must not contain one.
@@ -131,7 +132,9 @@ class LateList<T> implements ProxyHandler<T[]> {
     if (quick !== undefined) return quick;
     const found: unknown = Reflect.get(this.#all(items), field);
     // Array methods run on the array itself, which is faster.
-    if (typeof found === "function" && field !== "constructor") return found.bind(items) as unknown;
+    if (typeof found === "function" && field !== "constructor") {
+      return isSearch(field) ? searchByContent(items, field) : (found.bind(items) as unknown);
+    }
     if (found === undefined && typeof field === "string" && !PROBES.has(field) && !/^-?\d+$/.test(field)) {
       const why = this.#source.explain?.(field) ?? null;
       if (why !== null) insist(new TypeError(`${this.#source.name} has no ${field}. ${why}`));
