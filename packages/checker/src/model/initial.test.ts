@@ -75,3 +75,14 @@ test("an item from a generator may contain a whole function of the state", async
   );
   expect(await run(subject)).toMatchObject({ verdict: "holds", distinct: 2 });
 });
+
+test("the types of the variables apply to initial states", async () => {
+  const pc = value<"a" | "b">("a");
+  // @ts-expect-error -- "c" is not a value of pc
+  model({ pc }, { initial: () => [{ pc: "c" }], actions: () => ({}) });
+  const subject = model(
+    { pc },
+    { initial: () => [{ pc: "a" }, { pc: "b" }], actions: () => ({}), deadlock: "allowed" },
+  );
+  expect((await run(subject)).distinct).toBe(2);
+});

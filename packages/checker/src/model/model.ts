@@ -113,8 +113,9 @@ export interface ActionMaker<V extends Variables> {
 }
 
 export interface ModelOptions<V extends Variables> extends Properties<ModelState<V>> {
+  // With NoInfer, TypeScript finds the variables' types first, and does not widen a returned "a" to a string.
   /** The initial states; by default, one with the variables' initial values. */
-  readonly initial?: () => Iterable<FullState<V>>;
+  readonly initial?: NoInfer<() => Iterable<FullState<V>>>;
   readonly actions: (action: ActionMaker<V>) => { readonly [name: string]: Action<V> };
   /**
    * Which actions must happen in the end: all of them, or some by name; the others need never happen. Each choice of an action's
