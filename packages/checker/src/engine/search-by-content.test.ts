@@ -1,6 +1,7 @@
 import { nodeId } from "@quorate/core";
 import { expect, test } from "vitest";
 import { model, setOf } from "../model/model.ts";
+import { naiveCluster, naiveExplore, naiveModel } from "../naive/index.ts";
 import { run } from "../run.ts";
 import { countingCluster } from "../testing/counting.ts";
 import { lateList } from "./named.ts";
@@ -19,6 +20,7 @@ test("a set variable includes an equal record", async () => {
     { actions: () => ({}), deadlock: "allowed", always: { notSent: (s) => !s.sent.includes({ ballot: 9 }) } },
   );
   expect((await run(subject)).verdict).toBe("violated");
+  expect(naiveExplore(naiveModel(subject)).violated).toBe("notSent");
 });
 
 test.each(["none", "fifo"] as const)("messages with order %s include an equal one", async (order) => {
@@ -26,4 +28,5 @@ test.each(["none", "fifo"] as const)("messages with order %s include an equal on
   const first = { from: nodeId("left"), to: nodeId("right"), message };
   const subject = countingCluster({ network: { order }, always: { notSent: (s) => !s.messages.includes(first) } });
   expect((await run(subject)).verdict).toBe("violated");
+  expect(naiveExplore(naiveCluster(subject)).violated).toBe("notSent");
 });

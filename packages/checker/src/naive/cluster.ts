@@ -22,6 +22,7 @@ import type {
 import { forgedMessages } from "../cluster/forged-messages.ts";
 import { encode } from "../values/encode.ts";
 import type { NaiveSystem, NaiveTask, NaiveTransition } from "./explore.ts";
+import { searchable } from "./searchable.ts";
 import { afterPrefix } from "./prefix.ts";
 import type { NaiveEvents } from "./prefix.ts";
 
@@ -677,13 +678,13 @@ function viewOf(ids: readonly string[], state: State): View {
       : { id: nodeId(id), up: false, state: null, disk: now.disk, timers: [] };
   });
   return {
-    nodes,
+    nodes: searchable(nodes),
     node: (id) => {
       const found = nodes.find((other) => other.id === id);
       if (found === undefined) throw new RangeError(`There is no node ${id}; the nodes are ${ids.join(", ")}.`);
       return found;
     },
-    messages: state.network,
+    messages: searchable(state.network),
     history: state.history,
     partitioned: state.side !== null,
     synchronous: state.timeLeft !== null,

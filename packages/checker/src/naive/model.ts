@@ -6,6 +6,7 @@ import { SetFields } from "../model/set-fields.ts";
 import { asYielded } from "../model/yielded.ts";
 import { encode } from "../values/encode.ts";
 import type { NaiveSystem, NaiveTask, NaiveTransition } from "./explore.ts";
+import { searchable } from "./searchable.ts";
 
 type ModelVariables = Model["variables"];
 type State = { readonly [variable: string]: Plain };
@@ -93,7 +94,7 @@ function viewOf(variables: ModelVariables, state: State): ModelState<Variables> 
 
 function plainSet(items: readonly Plain[]): PlainSet<Plain> {
   const has = (item: Plain): boolean => items.some((other) => encode(other) === encode(item));
-  const list = [...items];
+  const list = searchable(items);
   const own = new SetFields(() => items, has);
   for (const name of own.names) Object.defineProperty(list, name, { get: () => own.get(name), configurable: true });
   return list as readonly Plain[] as PlainSet<Plain>;
