@@ -88,6 +88,9 @@ export class Layout {
   slotOf(place: Extract<Place, { kind: "function" }>, key: string): number {
     const index = place.keys.indexOf(key);
     if (index >= 0) return place.slot + index;
+    if (place.keys.map(String).includes(key)) {
+      throw new TypeError(`the keys of ${place.name} have to be texts: write "${key}" in place of ${key}`);
+    }
     throw new RangeError(`${place.name} has no key ${key}; its keys are ${place.keys.join(", ")}`);
   }
 }

@@ -26,7 +26,7 @@ export interface ValueVariable<T> extends Typed<T, T, T> {
 }
 
 /** A function variable: a plain value for each key of a fixed list. */
-export interface FunctionVariable<K extends string | number, T> extends Typed<
+export interface FunctionVariable<K extends string, T> extends Typed<
   { readonly [key in K]: T },
   { readonly [key in K]?: T },
   { readonly [key in K]: T }
@@ -58,9 +58,9 @@ export function value<T>(initial: T): ValueVariable<T> {
 
 /**
  * A variable that maps each of `keys` to a value. `initial` is the first value for all keys, or a function that gives it for
- * each. Keys are texts or numbers, as in a record.
+ * each.
  */
-export function functionOf<K extends string | number, T>(
+export function functionOf<K extends string, T>(
   keys: readonly K[],
   initial: T | ((key: K) => T),
 ): FunctionVariable<K, T> {
@@ -185,19 +185,6 @@ function checkFairness({ fairness, eventually = {}, leadsTo = {} }: ModelOptions
   throw new TypeError(`fairness names ${unknown}, which is not an action.${suggestion} There are ${names.join(", ")}`);
 }
 
-/** The variable with its keys as texts, which they are in a record. @throws TypeError if a key is neither a text nor a number */
-function withTextKeys(name: string, variable: Variable): Variable {
-  if (variable.kind !== "function") return variable;
-  const given: FunctionVariable<string | number, unknown> = variable;
-  const { keys } = given;
-  list(keys, `variables.${name}.keys`);
-  if (keys.some((key) => typeof key !== "string" && typeof key !== "number")) {
-    throw new TypeError(`the keys of ${name} have to be texts or numbers`);
-  }
-  const byText = new Map(keys.map((key) => [String(key), key]));
-  return functionOf(keys.map(String), (text) => given.initial(byText.get(text) ?? text));
-}
-
 /**
  * Defines a state machine by its variables, its actions and its properties.
  *
@@ -214,9 +201,7 @@ export function model<V extends Variables>(variables: V, options: ModelOptions<V
   checkValencyOfModel({ options: options as unknown as Model["options"], actions });
   return {
     kind: "model",
-    variables: Object.fromEntries(
-      Object.entries(variables as unknown as Model["variables"]).map(([name, own]) => [name, withTextKeys(name, own)]),
-    ),
+    variables: variables as unknown as Model["variables"],
     actions,
     options: options as unknown as Model["options"],
   };
