@@ -1,7 +1,7 @@
 /** Options that are valid, and probably don't check what their author thinks. */
 
 import { parseExpressionAt } from "acorn";
-import { CRASH_MOMENTS } from "./cluster/check-crashes.ts";
+import { optionsOfCrashes } from "./cluster/check-crashes.ts";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Model } from "./model/model.ts";
 
@@ -16,7 +16,7 @@ export function oddOptionsOf(subject: Cluster | Model): readonly string[] {
     ...ignoringAfter("nodeSteps", subject.options.nodeSteps),
     ...comparingViews(subject.options.step),
     ...idleCrashes(subject.options),
-    ...idleCrashMoments(subject.options),
+    ...withoutCrashes(subject.options),
     ...endlessRecovery(subject.options),
     ...hiddenDeadlocks(subject.options),
   ];
@@ -71,13 +71,10 @@ function idleCrashes({ faults = {} }: Cluster["options"]): readonly string[] {
   return isIdle ? ["faults.mayCrash is empty, so no node crashes. Leave it out to let all of them crash."] : [];
 }
 
-function idleCrashMoments({ faults = {}, prefix = [] }: Cluster["options"]): readonly string[] {
-  const { crashStop = 0, crashRecovery = 0 } = faults;
+function withoutCrashes(options: Cluster["options"]): readonly string[] {
+  const { crashStop = 0, crashRecovery = 0 } = options.faults ?? {};
   if (crashStop !== 0 || crashRecovery !== 0) return [];
-  const hasStopped = prefix.some((step) => "stop" in step);
-  return CRASH_MOMENTS.filter((moment) => faults[moment] === true && !(moment === "duringSend" && hasStopped)).map(
-    (moment) => `faults.${moment} has no effect, since the budgets for crashes are 0.`,
-  );
+  return optionsOfCrashes(options).map((name) => `faults.${name} has no effect, since the budgets for crashes are 0.`);
 }
 
 function endlessRecovery({ synchrony, faults, fairness, eventually, leadsTo }: Cluster["options"]): readonly string[] {

@@ -44,6 +44,32 @@ test("random runs warn too", async () => {
   expect(stderr).toContain(`  Warning: in these runs, ${MISSPELT}\n`);
 });
 
+test("a merge still knows what a constraint has cut, and the last value of a parameter counts", async () => {
+  workplace.write(
+    "cut/counter/spec.ts",
+    `import { integer, model, spec, value } from "@quorate/checker";
+     const actions = (action) => ({ count: action(({ n }) => (n < 2 ? [{ n: n + 1 }, { n: 9 }] : undefined)) });
+     export default spec({
+       about: "a",
+       parameters: { max: integer("max", { min: 1, max: 9, default: 2 }), other: integer("other", { min: 0, max: 1, default: 0 }) },
+       matrix: { rows: [], columns: "max", claims: { end: ["ends"] } },
+       build: ({ max }) => model({ n: value(0) }, { actions, constraint: ({ n }) => n <= max, quiescent: { ends: () => true } }),
+     });`,
+  );
+  const cut = {
+    about: "cut",
+    parameters: {},
+    gate: true,
+    expect: { verdict: "holds", distinct: 3, generated: 5, depth: 3 },
+  };
+  workplace.write("cut/counter/manifest.json", JSON.stringify({ source: "none", models: { cut } }));
+  const words = ["cut/counter/spec.ts", "--shard", "1/1", "--results", "cut.json"];
+  await workplace.check("run", ...words);
+  expect((await workplace.check("merge", "cut.json")).stdout).toContain("yes*");
+  await workplace.check("simulate", ...words, "--runs", "4", "--set", "other=0", "max=9", "--set", "max=1");
+  expect((await workplace.check("merge", "cut.json")).stdout).toContain("ended 4 of them early");
+});
+
 test("a name that stands twice, and a model without properties, are warned of", async () => {
   workplace.write("twice.ts", specWith(`always: { never: () => false }, always: {}`));
   const { stdout, stderr, code } = await workplace.check("run", "twice.ts");

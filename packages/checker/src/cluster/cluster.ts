@@ -9,7 +9,7 @@ import type { Properties } from "../properties.ts";
 import { STRENGTHS } from "../liveness/tasks.ts";
 import type { Strength } from "../liveness/tasks.ts";
 import { checkNodes } from "./check-nodes.ts";
-import { checkCrashMoments } from "./check-crashes.ts";
+import { checkCrashes } from "./check-crashes.ts";
 import { checkNamedNodes } from "./check-named-nodes.ts";
 import { checkSynchrony, synchronyFields } from "./check-synchrony.ts";
 import { checkPrefix } from "./prefix.ts";
@@ -356,8 +356,8 @@ export function cluster<
   const untyped = options as unknown as Cluster["options"];
   checkNodes(untyped);
   checkNamedNodes(untyped);
-  checkCrashMoments(untyped);
   checkPrefix(untyped, liarsOf(untyped).length > 0);
+  checkCrashes(untyped, deliveryOf(untyped));
   checkSynchrony(untyped);
   checkValencyOfCluster(untyped);
   return { kind: "cluster", options: untyped };

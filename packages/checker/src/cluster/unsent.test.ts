@@ -77,7 +77,7 @@ test("a node can be dead from the start", async () => {
   const trace = (await run(subject)).properties[0]?.trace ?? [];
   expect(stepsOf(trace)).toEqual(["stop at ada", "unsend tell ada -> bob {n: 1}"]);
   expect(replay(systemOf(subject), trace, { property: "told", kind: "eventually" }).verdict).toBe("violated");
-  expect(clusterEvents(trace).cardsOf(2)).toMatchObject([{ kind: "lost", content: [["", "never left"]] }]);
+  expect(clusterEvents(trace).cardsOf(2)).toMatchObject([{ kind: "lost", content: [["", "lost in a crash"]] }]);
 });
 
 test.each([
@@ -134,5 +134,34 @@ test("the option is refused without a budget for crashes, and is odd if no node 
   );
   const faults = { crashStop: 0, duringSend: true };
   expect(oddOptionsOf(telling([bob], [1], { faults }))).toEqual([expect.stringContaining("duringSend has no effect")]);
-  expect(oddOptionsOf(telling([bob], [1], { faults, prefix: [{ stop: "ada" }] }))).toEqual([]);
+  expect(oddOptionsOf(telling([bob], [1], { faults: { duringSend: true }, prefix: [{ stop: "ada" }] }))).toEqual([]);
+});
+
+describe("a sender that crashes each time", () => {
+  const faults = { crashRecovery: "unlimited", mayCrash: ["ada"], duringSend: true } as const;
+  const claimed: Options = { faults, fairness: { restart: "weak" }, eventually: { told: () => false } };
+  const network = { links: "fair-loss", order: "fifo" } as const;
+
+  test("may never get a message out", async () => {
+    const subject = telling([bob], [1], {
+      ...claimed,
+      constraint: (s) => s.messages.length < 2 && heardBy(s, "bob") === "",
+    });
+    const trace = (await run(subject)).properties[0]?.trace ?? [];
+    expect(stepsOf(trace)).toEqual(["crash at ada", "unsend tell ada -> bob {n: 1}", "restart at ada"]);
+  });
+
+  test.each<Options>([{ network }, { fairness: { deliver: "strong" } }])(
+    "is refused with %j, which hides that",
+    (more) => {
+      expect(() => telling([bob], [1], { ...claimed, ...more })).toThrow("needs a number as faults.crashRecovery");
+    },
+  );
+
+  test.each<Options>([{ faults: { ...faults, crashRecovery: 2 } }, { synchrony: { timers: {} } }, { eventually: {} }])(
+    "does not matter with %j",
+    (more) => {
+      expect(() => telling([bob], [1], { ...claimed, network, ...more })).not.toThrow();
+    },
+  );
 });

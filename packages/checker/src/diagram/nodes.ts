@@ -118,7 +118,7 @@ function cardOf(
     case "lose":
       return card("lost", subject, [["", "lost"]], []);
     case "unsend":
-      return card("lost", subject, [["", "never left"]], []);
+      return card("lost", subject, [["", "lost in a crash"]], []);
     case "duplicate":
       return card("duplicate", subject, [["", "duplicate"], ...contentOf(message)], changes);
     case "forge":

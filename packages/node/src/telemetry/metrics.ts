@@ -131,7 +131,7 @@ function memberMetrics(registry: Registry): MemberMetrics {
   const pauses = counter(registry, "quorate_pauses_total", "Times that this process was paused.");
   const paused = counter(registry, "quorate_pause_seconds_total", "Total time that this process was paused.");
   const hung = gauge(registry, "quorate_disk_hung", "Whether the disk does not answer.");
-  const stretched = gauge(registry, "quorate_timer_length_ratio", "Above 1 while one election after the other fails.");
+  const stretched = gauge(registry, "quorate_timer_length_ratio", "Above 1 while this member slows its timers down.");
   stretched.set(1);
   const refused = new Counter({
     name: "quorate_refused_writes_total",
