@@ -3,6 +3,7 @@
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import type { Cluster } from "./cluster/cluster.ts";
 import { forgedInTurns } from "./cluster/forged-messages.ts";
+import { forgeryWarnings } from "./cluster/unforged.ts";
 import { Explorer } from "./engine/explorer.ts";
 import type { LimitName } from "./engine/limits.ts";
 import type { System } from "./engine/system.ts";
@@ -22,18 +23,26 @@ export interface Bounds {
   readonly share?: Share | undefined;
 }
 
+export interface Prepared {
+  readonly prepared: Cluster | Model;
+  readonly stop: LimitName | null;
+  /** Sentences for a report without a violation. */
+  readonly warnings: readonly string[];
+}
+
 /** Finds the messages that may be forged, which can take long. If a limit stops that, `prepared` has none, and must not be explored. */
-export async function prepare(
-  subject: Cluster | Model,
-  bounds: Bounds,
-): Promise<{ readonly prepared: Cluster | Model; readonly stop: LimitName | null }> {
-  if (subject.kind === "model") return { prepared: subject, stop: null };
-  const turns = forgedInTurns(subject);
+export async function prepare(subject: Cluster | Model, bounds: Bounds): Promise<Prepared> {
+  if (subject.kind === "model") return { prepared: subject, stop: null, warnings: [] };
+  let isCut = false;
+  const turns = forgedInTurns(subject, undefined, undefined, () => (isCut = true));
   for (;;) {
     const { done, value } = settingUp(() => turns.next());
-    if (done === true) return { prepared: { ...subject, forged: value }, stop: null };
+    if (done === true) {
+      const prepared = { ...subject, forged: value };
+      return { prepared, stop: null, warnings: forgeryWarnings(prepared, isCut) };
+    }
     const stop = await limitBeforeSearch(bounds);
-    if (stop !== null) return { prepared: { ...subject, forged: [] }, stop };
+    if (stop !== null) return { prepared: { ...subject, forged: [] }, stop, warnings: [] };
   }
 }
 

@@ -78,12 +78,12 @@ export async function run(
 
 async function runAllSearches(subject: Cluster | Model, begun: Call): Promise<RunResult> {
   const { started, limits, signal } = begun;
-  const { prepared, stop } = await prepare(subject, begun);
+  const { prepared, stop, warnings } = await prepare(subject, begun);
   const checksPurity = limits.checksPurity !== false || limits.checkpoint !== undefined;
   const opened = (): System => open(prepared, limits.seed, limits.noticesMissingFields, checksPurity);
   if (stop !== null) return resultBeforeSearch(opened(), stop, started, limits.isBrief);
   const { system, ...first } = await firstSearch(subject, opened, begun);
-  const result = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
+  const judged = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
     const now = performance.now();
     const left = (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - (now - started);
     const own = {
@@ -96,6 +96,8 @@ async function runAllSearches(subject: Cluster | Model, begun: Call): Promise<Ru
     const call = { started: now, limits: own, onProgress: () => {}, signal };
     return (await search(variant, open(variant, limits.seed, false), call)).result;
   });
+  const isToWarn = warnings.length > 0 && !judged.properties.some(({ verdict }) => verdict === "violated");
+  const result = isToWarn ? { ...judged, oddOptions: [...(judged.oddOptions ?? []), ...warnings] } : judged;
   const fault = result.limit === null ? first.forget() : null;
   return fault === null ? result : { ...result, fileFaults: [...(result.fileFaults ?? []), fault] };
 }

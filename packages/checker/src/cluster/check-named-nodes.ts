@@ -20,6 +20,11 @@ export function checkNamedNodes(options: Cluster["options"]): void {
   if (mayCrash.length > 0 && crashStop === undefined && crashRecovery === undefined) {
     throw new TypeError("faults.mayCrash only says which nodes crash: crashStop or crashRecovery says how often");
   }
+  if (options.lies !== undefined && faults.byzantine === undefined && network.links !== "arbitrary") {
+    throw new TypeError(
+      'lies only says what may be forged: faults.byzantine or network.links "arbitrary" says by whom',
+    );
+  }
   for (const pair of network.cut ?? []) {
     const fault = faultOfPair(pair, names);
     if (fault !== null) throw new TypeError(`network.cut has ${fault} There are ${names.join(", ")}`);

@@ -2,19 +2,15 @@
 
 import { nodeId } from "@quorate/core";
 import type { Effect, NodeId, Plain, Protocol, Receive, Request, Signature, State, Timeout } from "@quorate/core";
-import { anything, budget, each, fields, func, list, oneOf, positive, yesOrNo } from "../options.ts";
-import type { Check } from "../options.ts";
-import { PROPERTY_CHECKS } from "../properties.ts";
 import type { Properties } from "../properties.ts";
-import { STRENGTHS } from "../liveness/tasks.ts";
 import type { Strength } from "../liveness/tasks.ts";
 import { checkNodes } from "./check-nodes.ts";
 import { checkCrashes } from "./check-crashes.ts";
 import { checkNamedNodes } from "./check-named-nodes.ts";
-import { checkSynchrony, synchronyFields } from "./check-synchrony.ts";
+import { checkOptions } from "./check-options.ts";
+import { checkSynchrony } from "./check-synchrony.ts";
 import { checkPrefix } from "./prefix.ts";
 import type { PrefixStep } from "./prefix.ts";
-import { checkSymmetry } from "../symmetry/declaration.ts";
 import { checkValencyOfCluster } from "../valency/claim.ts";
 import type { Symmetry } from "../symmetry/declaration.ts";
 
@@ -230,6 +226,11 @@ export interface ClusterOptions<S extends Signature, H extends { readonly [name:
   readonly network?: Partial<Network>;
   readonly faults?: Faults;
   /**
+   * Messages that byzantine nodes and arbitrary links may forge, besides those that the nodes send without faults. Their fields are
+   * combined like those of the others.
+   */
+  readonly lies?: readonly NoInfer<S>["message"][];
+  /**
    * How often timers may fire in the whole run: all of them together, or each by its name; timers without a number then never
    * fire. A running timer may fire at any time. Defaults to `"unlimited"`.
    */
@@ -279,67 +280,6 @@ export interface Cluster {
   /** The messages that may be forged, if the checker has made this cluster from one for which it has found them. */
   readonly forged?: readonly Envelope<Signature>[];
 }
-
-const protocol: Check = (value, place) => {
-  each(anything)(value, place);
-  const { initial, start, step } = value as Partial<Protocol<Signature>>;
-  for (const [name, own] of Object.entries({ initial, start, step })) func(own, `${place}.${name}`);
-};
-
-const disks: Check = (value, place) => {
-  list(value, place);
-  if ((value as readonly Plain[]).length === 0)
-    throw new TypeError(`${place} is empty, so there would be no initial state`);
-};
-
-const observer: Check = (value, place) => {
-  each(anything)(value, place);
-  func((value as Partial<Observer<Signature, Plain>>).observe, `${place}.observe`);
-};
-
-// oxlint-disable-next-line spread/arguments -- a few fixed words
-const strength = oneOf(...STRENGTHS);
-
-const checkOptions = fields<Cluster["options"]>({
-  ...PROPERTY_CHECKS,
-  nodes: each(fields<ClusterNode<Signature>>({ protocol, config: anything, disks })),
-  prefix: list,
-  network: fields<Network>({
-    links: oneOf("reliable", "fair-loss", "arbitrary"),
-    order: oneOf("none", "fifo"),
-    duplication: budget,
-    loss: budget,
-    consumes: yesOrNo,
-    cut: list,
-  }),
-  faults: fields<Faults>({
-    crashStop: budget,
-    crashRecovery: budget,
-    mayCrash: list,
-    duringFlush: yesOrNo,
-    duringSend: yesOrNo,
-    byzantine: list,
-    partitions: budget,
-  }),
-  timeouts: (value, place) => (typeof value === "object" ? each(budget) : budget)(value, place),
-  persistence: oneOf("synchronous", "asynchronous", "group-commit"),
-  unwrittenMax: positive,
-  fairness: fields<Fairness>({
-    deliver: strength,
-    persist: strength,
-    request: strength,
-    timeout: strength,
-    heal: strength,
-    restart: strength,
-  }),
-  synchrony: synchronyFields,
-  clients: each(fields<Client<Signature>>({ to: list, requests: list })),
-  observers: each(observer),
-  nodeSteps: each(func),
-  constraint: func,
-  deadlock: oneOf("forbidden", "allowed"),
-  symmetry: checkSymmetry,
-});
 
 /**
  * A cluster of nodes, which may run different protocols. TypeScript infers all types from the first node. Name them if they differ, as

@@ -2,12 +2,12 @@
  * The messages that byzantine nodes may send, and that a network with arbitrary links may bring.
  *
  * A liar can send anything, but a model needs a finite choice that knows the protocol. So it is made from the messages that the
- * nodes send in the same model without faults: of those with the same type and fields, each may have every value that the field
+ * nodes send in the same model without faults, and the `lies` of the spec: of those with the same type and fields, each may have every value that the field
  * has in any of them. A leader that tells one node x can thus tell another one y, in any of the terms that occur.
  */
 
 import { nodeId } from "@quorate/core";
-import type { Effect, NodeId, Plain, Signature } from "@quorate/core";
+import type { NodeId, Plain, Signature } from "@quorate/core";
 import type { System } from "../engine/system.ts";
 import { enter, successorsOf } from "../trace/trace.ts";
 import type { Successor } from "../trace/trace.ts";
@@ -16,8 +16,9 @@ import { Hasher } from "../values/hash.ts";
 import { Turns, watchdogFor } from "../watchdog.ts";
 import type { Watchdog } from "../watchdog.ts";
 import { liarsOf } from "./cluster.ts";
-import type { Cluster, Envelope, NodeEvent } from "./cluster.ts";
+import type { Cluster, Envelope } from "./cluster.ts";
 import { ClusterSystem } from "./system.ts";
+import { sentIn } from "./unforged.ts";
 
 type Message = Signature["message"];
 
@@ -56,11 +57,16 @@ export function forgedMessages(
   }
 }
 
-/** As `forgedMessages`, for a caller that may stop early: it yields a few times a second. */
+/**
+ * As `forgedMessages`, for a caller that may stop early: it yields a few times a second.
+ *
+ * @param onCut called if states were left, in which nodes may send other messages
+ */
 export function* forgedInTurns(
   { options, forged }: Cluster,
   watchdog: Watchdog = watchdogFor(),
   expandedMax: number = EXPANDED_MAX,
+  onCut: () => void = () => {},
 ): Generator<void, readonly Envelope<Signature>[]> {
   if (forged !== undefined) return forged;
   const liars = liarsOf(options);
@@ -68,9 +74,12 @@ export function* forgedInTurns(
   const { byzantine = [] } = options.faults ?? {};
   const nodes = Object.keys(options.nodes).map(nodeId);
   const byVariant: (readonly Envelope<Signature>[])[] = [];
-  for (const variant of variantsOf(options)) byVariant.push(yield* sentWithoutFaults(variant, watchdog, expandedMax));
+  for (const variant of variantsOf(options)) {
+    byVariant.push(yield* sentWithoutFaults(variant, watchdog, expandedMax, onCut));
+  }
   const sent = byVariant.flat();
-  const messages = recombined([...new Map(sent.map(({ message }) => [encode(message), message] as const)).values()]);
+  const known = [...sent.map(({ message }) => message), ...(options.lies ?? [])];
+  const messages = recombined([...new Map(known.map((message) => [encode(message), message] as const)).values()]);
   /** A node has a link to itself only if it uses one. */
   const isLinked = (from: NodeId, to: NodeId): boolean =>
     from === to
@@ -107,6 +116,7 @@ function* sentWithoutFaults(
   { network, ...options }: Cluster["options"],
   watchdog: Watchdog,
   expandedMax: number,
+  onCut: () => void,
 ): Generator<void, readonly Envelope<Signature>[]> {
   const { nodes, clients = {}, observers = {}, timeouts = "unlimited", synchrony, constraint } = options;
   const { persistence = "synchronous" } = options;
@@ -129,7 +139,7 @@ function* sentWithoutFaults(
     },
     new Hasher(0),
   );
-  const turns = new Turns(expansions(system, expandedMax), TURN_MILLISECONDS);
+  const turns = new Turns(expansions(system, expandedMax, onCut), TURN_MILLISECONDS);
   while (!turns.isDone) {
     const late = watchdog(() => turns.take());
     if (late !== null) throw new TypeError(late);
@@ -138,16 +148,8 @@ function* sentWithoutFaults(
   return [...new Map(system.outcomes.events.flatMap(sentIn).map((sent) => [encode(sent), sent] as const)).values()];
 }
 
-function sentIn(event: NodeEvent<Signature> | null): readonly Envelope<Signature>[] {
-  if (event === null || event.type === "crash") return [];
-  const effects: readonly Effect<Signature>[] = event.effects;
-  return effects.flatMap((effect) =>
-    effect.type === "send" ? [{ from: event.node, to: effect.to, message: effect.message }] : [],
-  );
-}
-
-/** Expands states, one in each step. Those with something new in them, such as a message, are first: few lead to nearly all messages. */
-function* expansions(system: ClusterSystem, expandedMax: number): Generator<void, void> {
+/** Expands states, one in each step. Those with something new in them, such as a message, are first, since they lead to further messages. */
+function* expansions(system: ClusterSystem, expandedMax: number, onCut: () => void): Generator<void, void> {
   const seen = new SeenParts(system);
   const news: Successor[] = [];
   const others: Successor[] = [];
@@ -158,11 +160,12 @@ function* expansions(system: ClusterSystem, expandedMax: number): Generator<void
   };
   for (const state of successorsIfAny(system, null)) look(state);
   const found = new Set<string>();
-  for (let [fresh, old] = [0, 0]; found.size < expandedMax && words < WORDS_MAX;) {
+  for (let [fresh, old] = [0, 0]; ;) {
     const state = fresh < news.length ? news[fresh++] : others[old++];
-    if (state === undefined) break;
+    if (state === undefined) return;
     const name = `${state.lo} ${state.hi}`;
     if (found.has(name)) continue;
+    if (found.size >= expandedMax || words >= WORDS_MAX) return onCut();
     found.add(name);
     Object.assign(system.to, { words: state.words, at: 0, length: state.length });
     if (system.constraint?.test() === false) continue;

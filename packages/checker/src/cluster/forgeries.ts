@@ -6,6 +6,7 @@ import { IMPOSSIBLE, IS_IDLE, RECORD } from "./outcomes.ts";
 import type { Outcomes } from "./outcomes.ts";
 import type { SuccessorWriter } from "./successors.ts";
 import { NONE } from "./successors.ts";
+import type { UnforgedMessages } from "./unforged.ts";
 
 /**
  * Forged messages. Each may be sent at any time, any number of times, and arrive at any time. So it need not be in flight: it is
@@ -17,6 +18,7 @@ export class Forgeries {
   readonly #outcomes: Outcomes;
   readonly #actions: ClusterActions;
   readonly #writer: SuccessorWriter;
+  readonly #unforged: UnforgedMessages | null;
 
   constructor(
     messages: readonly Envelope<Signature>[],
@@ -25,6 +27,7 @@ export class Forgeries {
       readonly outcomes: Outcomes;
       readonly actions: ClusterActions;
       readonly writer: SuccessorWriter;
+      readonly unforged?: UnforgedMessages | null;
     },
   ) {
     this.#envelopes = messages.map((message) => parts.outcomes.envelope(message));
@@ -32,6 +35,7 @@ export class Forgeries {
     this.#outcomes = parts.outcomes;
     this.#actions = parts.actions;
     this.#writer = parts.writer;
+    this.#unforged = parts.unforged ?? null;
   }
 
   /** Whether any message may be forged. */
@@ -64,5 +68,7 @@ export class Forgeries {
         this.#writer.emit(sink, receiver, envelope, outcome, NONE, after(moment, outcome), NONE, 0, action, envelope);
       }
     }
+    // Forged messages come last among the steps of a state.
+    this.#unforged?.look();
   }
 }

@@ -63,6 +63,7 @@ import { NONE, SuccessorWriter } from "./successors.ts";
 import { SynchronousPhase } from "./synchronous-phase.ts";
 import { Clocks } from "./synchrony.ts";
 import { timersSet } from "./timers.ts";
+import { UnforgedMessages } from "./unforged.ts";
 import { Unsent } from "./unsent.ts";
 import type { ClusterLayout } from "./successors.ts";
 
@@ -188,7 +189,9 @@ export class ClusterSystem implements System, ClusterLayout {
 
     const { from, outcomes } = this;
     this.forged = forged;
-    this.#forgeries = new Forgeries(forged, { from, outcomes, actions: this.#actions, writer: this.#writer });
+    const { missingFields } = hasher;
+    const unforged = missingFields && new UnforgedMessages(forged, options.lies !== undefined, outcomes, missingFields);
+    this.#forgeries = new Forgeries(forged, { from, outcomes, actions: this.#actions, writer: this.#writer, unforged });
     this.#unsent =
       options.faults?.duringSend === true
         ? new Unsent({ from, layout: this, outcomes, links: this.links, actions: this.#actions, writer: this.#writer })

@@ -99,7 +99,7 @@ export async function simulateWith(
   const { runsMax = Number.POSITIVE_INFINITY, millisecondsMax = Number.POSITIVE_INFINITY } = limits;
   const started = performance.now();
   // After Ctrl-C no run begins. The time limit does not count here, since the first run always takes a step.
-  const { prepared } = await prepare(subject, { started, limits: {}, signal });
+  const { prepared, warnings: ofLiars } = await prepare(subject, { started, limits: {}, signal });
   const system = open(prepared, undefined);
   const runs = new Runs(system, stepsMax, seed);
   const progress = (): SimulationProgress => ({
@@ -142,7 +142,7 @@ export async function simulateWith(
   const trace = fault === null ? null : traceOfPath(system, shortest ?? path);
   const properties = propertiesOf(system, runs.reached, fault, trace, watchdog);
   const ofHeap = hasFullHeap ? [fullHeapSentence()] : [];
-  const warnings = fault === null ? [...warningsOf(subject, system, properties), ...ofHeap] : [];
+  const warnings = fault === null ? [...warningsOf(subject, system, properties), ...ofLiars, ...ofHeap] : [];
   return {
     ...progress(),
     ...(warnings.length === 0 ? {} : { warnings }),

@@ -28,7 +28,7 @@ export function settledText({ lemma, event, silent, disagreement }: ValencyFindi
       : `where two decisions are possible, "${actionText(event)}" settles which one, whatever happens before it (Lemma 3).`;
   const price =
     silent === undefined
-      ? "No process can block the others by its silence, so their steps depend on each other other than by messages."
+      ? "No process can block the others by its silence. So they read its variables, or it sends in start, where it can't be silent."
       : `The price: from state ${states} on, no process decides if ${silent} is silent.`;
   return `${why} ${price}`;
 }

@@ -3,7 +3,7 @@
  * state has is misspelt, or can't occur: it is always undefined, and a property may hold only for that.
  *
  * The report's other warnings are kept here too, so that they reach checkpoints and other threads: see `onSharing`, `onIdentity`, `onSetOrder`,
- * `onEqualWrite` and `onNodeState`.
+ * `onEqualWrite`, `onUnforged` and `onNodeState`.
  */
 
 import { didYouMean } from "@quorate/core/words";
@@ -114,6 +114,12 @@ export class MissingFields {
   /** See `Change.writesEqual`. */
   onEqualWrite(protocol: string): void {
     this.#missing.set(`${protocol} writes what is equal`, { reader: protocol, field: null, says: EQUAL_WRITE });
+  }
+
+  /** A correct node has sent a message that can't be forged. The first one of each type is kept. */
+  onUnforged(type: string, message: string): void {
+    const says = `sends ${message}, which can't be forged. If a liar may need such messages, give them to the cluster as lies.`;
+    this.#missing.getOrInsert(`${type} is not forged`, { reader: "a correct node", field: null, says });
   }
 
   /** A protocol has returned this state of a node. A field that it puts at the top is probably missing further down. */
