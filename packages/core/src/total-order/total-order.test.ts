@@ -1,7 +1,9 @@
 import { expect, test } from "vitest";
 import type { SingleNode } from "../conformance/single-node.ts";
 import type { Paxos } from "../paxos/index.ts";
+import { nodeId } from "../protocol.ts";
 import type { Protocol, Signature } from "../protocol.ts";
+import { raft, raftConfig } from "../raft/index.ts";
 import { isTotalOrderOutput } from "./index.ts";
 import type { Broadcast, Deliver, Refused, TotalOrder, TotalOrderProtocol } from "./index.ts";
 
@@ -46,4 +48,13 @@ test.each([
   ["toString", false],
 ])("an output of the type %s belongs to the interface: %s", (type, isOne) => {
   expect(isTotalOrderOutput({ type })).toBe(isOne);
+});
+
+test("code for any such protocol can give it the states that it has returned", () => {
+  function afterRead<S extends Signature>(protocol: TotalOrderProtocol<S>, config: S["config"]) {
+    const { state } = protocol.start(config, protocol.initial(config));
+    return protocol.step(config, state, { type: "request", request: { type: "read", id: 1 } }).effects;
+  }
+  const config = raftConfig({ self: nodeId("ada"), voters: ["ada", "bob"].map(nodeId) });
+  expect(afterRead(raft, config)).toMatchObject([{ output: { type: "refused" } }]);
 });

@@ -8,7 +8,7 @@
  */
 
 import type { Plain } from "../plain/plain.ts";
-import type { Input, NodeId, Protocol, Signature, State, Step } from "../protocol.ts";
+import type { Input, NodeId, Protocol, Signature, Step } from "../protocol.ts";
 
 /** Deliver `commands` at every node, one after the other and in this order. They are all accepted or all refused. */
 export type Broadcast = { readonly type: "broadcast"; readonly commands: readonly Plain[] };
@@ -88,7 +88,12 @@ export interface TotalOrderView<S extends Signature> extends Signature {
  */
 export type TotalOrderProtocol<S extends Signature> = {
   readonly start: (config: S["config"], durable: S["durable"]) => Step<TotalOrderView<S>>;
-  readonly step: (config: S["config"], state: State<S>, input: Input<TotalOrderView<S>>) => Step<TotalOrderView<S>>;
+  // Written out, since TypeScript does not see that a state from `start` is a `State<S>` while S is unknown.
+  readonly step: (
+    config: S["config"],
+    state: { readonly durable: S["durable"]; readonly volatile: S["volatile"] },
+    input: Input<TotalOrderView<S>>,
+  ) => Step<TotalOrderView<S>>;
 } & Protocol<S>;
 
 const OUTPUT_TYPES: { readonly [T in TotalOrderOutput["type"]]: true } = {

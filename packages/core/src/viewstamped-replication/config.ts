@@ -22,10 +22,10 @@ export type VrOptions = FlowOptions & {
   readonly resendAfterHeartbeats?: number;
   /**
    * How many messages with parts of the log a primary has under way to a backup that has asked for them. By default one, which is
-   * too slow for a backup to catch up if clients write more than one message holds in each round trip.
+   * too slow for a backup to catch up if clients write more than one message holds in each round trip. More only help on links that keep the order.
    */
   readonly partsInflightMax?: number;
-  /** After this many heartbeats without answers from a majority, a primary gives up. Default: 10. */
+  /** After this many heartbeats without answers from a majority, a primary gives up. The present one counts, so with 1 none stays. Default: 10. */
   readonly silentHeartbeats?: number;
   /**
    * The number of this node's disk: 0 for its first one, and a higher one each time that the disk is lost. If an empty disk is not
