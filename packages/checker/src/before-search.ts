@@ -26,7 +26,7 @@ export interface Bounds {
 export interface Prepared {
   readonly prepared: Cluster | Model;
   readonly stop: LimitName | null;
-  /** Sentences for a report without a violation. */
+  /** Sentences for a report without a violation or a failure. */
   readonly warnings: readonly string[];
 }
 

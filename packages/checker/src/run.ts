@@ -96,7 +96,8 @@ async function runAllSearches(subject: Cluster | Model, begun: Call): Promise<Ru
     const call = { started: now, limits: own, onProgress: () => {}, signal };
     return (await search(variant, open(variant, limits.seed, false), call)).result;
   });
-  const isToWarn = warnings.length > 0 && !judged.properties.some(({ verdict }) => verdict === "violated");
+  const isBroken = judged.failure !== null || judged.properties.some(({ verdict }) => verdict === "violated");
+  const isToWarn = warnings.length > 0 && !isBroken;
   const result = isToWarn ? { ...judged, oddOptions: [...(judged.oddOptions ?? []), ...warnings] } : judged;
   const fault = result.limit === null ? first.forget() : null;
   return fault === null ? result : { ...result, fileFaults: [...(result.fileFaults ?? []), fault] };

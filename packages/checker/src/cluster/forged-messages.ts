@@ -2,8 +2,8 @@
  * The messages that byzantine nodes may send, and that a network with arbitrary links may bring.
  *
  * A liar can send anything, but a model needs a finite choice that knows the protocol. So it is made from the messages that the
- * nodes send in the same model without faults, and the `lies` of the spec: of those with the same type and fields, each may have every value that the field
- * has in any of them. A leader that tells one node x can thus tell another one y, in any of the terms that occur.
+ * nodes send in the same model without faults, and from the spec's `lies`: of those with the same type and fields, each may have every
+ * value that the field has in any of them. A leader that tells one node x can thus tell another one y, in any of the terms that occur.
  */
 
 import { nodeId } from "@quorate/core";
@@ -78,17 +78,18 @@ export function* forgedInTurns(
     byVariant.push(yield* sentWithoutFaults(variant, watchdog, expandedMax, onCut));
   }
   const sent = byVariant.flat();
-  const known = [...sent.map(({ message }) => message), ...(options.lies ?? [])];
-  const messages = recombined([...new Map(known.map((message) => [encode(message), message] as const)).values()]);
-  /** A node has a link to itself only if it uses one. */
-  const isLinked = (from: NodeId, to: NodeId): boolean =>
-    from === to
-      ? sent.some((envelope) => envelope.from === from && envelope.to === to)
-      : options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) !== true;
+  const { lies = [] } = options;
+  const all = recombined([...sent.map(({ message }) => message), ...lies]);
+  const messagesOn = (from: NodeId, to: NodeId): readonly Message[] => {
+    if (from !== to)
+      return options.network?.cut?.some((pair) => pair.includes(from) && pair.includes(to)) === true ? [] : all;
+    // Most nodes have no link to themselves. But one may use it only after a fault, for a message among the lies.
+    return sent.some((envelope) => envelope.from === from && envelope.to === to) ? all : recombined(lies);
+  };
   return liars.flatMap((from) =>
     nodes
-      .filter((to) => !byzantine.includes(to) && isLinked(from, to))
-      .flatMap((to) => messages.map((message) => ({ from, to, message }))),
+      .filter((to) => !byzantine.includes(to))
+      .flatMap((to) => messagesOn(from, to).map((message) => ({ from, to, message }))),
   );
 }
 
@@ -231,7 +232,7 @@ function successorsIfAny(system: System, state: Successor | null): readonly Succ
 /** All messages with fields of the given ones. @throws TypeError if there are too many */
 function recombined(messages: readonly Message[]): readonly Message[] {
   const forms = new Map<string, readonly Message[]>();
-  for (const message of messages) {
+  for (const message of new Map(messages.map((one) => [encode(one), one])).values()) {
     const form = encode([message.type, ...Object.keys(message).sort()]);
     forms.set(form, [...(forms.get(form) ?? []), message]);
   }
@@ -243,7 +244,7 @@ function recombined(messages: readonly Message[]): readonly Message[] {
   if (count > MESSAGES_MAX) {
     throw new TypeError(
       `${count.toLocaleString("en-US")} different messages could be forged, and ${MESSAGES_MAX.toLocaleString("en-US")} is the limit. ` +
-        "They are made from what the nodes send without faults: allow fewer timeouts or requests, or add a constraint",
+        "They combine the fields of the lies and of what the nodes send without faults: allow fewer lies, timeouts or requests, or add a constraint",
     );
   }
   return choices.flatMap(({ alike, fields }) =>

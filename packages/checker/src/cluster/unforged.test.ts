@@ -65,11 +65,16 @@ test.each<[string, Message | null, Options, number]>([
   expect(await warnings(ordering(answer, options))).toHaveLength(count);
 });
 
-test("it is warned of if nothing can be forged, unless something is violated all the same", async () => {
+test("it is warned of if nothing can be forged, unless something breaks all the same", async () => {
   const warning = expect.stringContaining("no message can be forged");
   expect(await warnings(ordering(null, {}, 0))).toEqual([warning]);
   expect((await simulate(ordering(null, {}, 0), { runsMax: 1 })).warnings).toEqual([warning]);
   expect(await warnings(ordering(null, { always: { never: () => false } }, 0))).toEqual([]);
+  expect(await warnings(ordering(null, { lies: [] }, 0))).toEqual([warning]);
+  const failing = (): never => {
+    throw new Error("A property fails.");
+  };
+  expect(await warnings(ordering(null, { always: { failing } }, 0))).toEqual([]);
   expect(await warnings(ordering(null, { faults: {} }, 0))).toEqual([]);
 });
 
@@ -80,12 +85,18 @@ test.each([
 ])("with %i requests and %j, there are %i warnings of states that were left", async (requests, options, count) => {
   const subject = ordering(null, options, requests);
   const prepared = await prepare(subject, { started: 0, limits: {}, signal: undefined });
-  expect(prepared.warnings).toEqual(Array(count).fill(expect.stringContaining("later ones are missing")));
+  expect(prepared.warnings).toEqual(Array(count).fill(expect.stringContaining("later ones may be missing")));
 });
 
 test("lies are forged beside the other messages", () => {
   const toBob = forgedMessages(ordering(null, { lies: [secondOrder] })).filter(({ to }) => to === "bob");
   expect(toBob.map(({ message }) => message)).toEqual([{ type: "order", n: 1 }, secondOrder]);
+});
+
+test("on arbitrary links, a node that sends itself nothing without faults gets only the lies in its own name", () => {
+  const subject = ordering(null, { lies: [complaint], faults: {}, network: { links: "arbitrary" } });
+  const own = forgedMessages(subject).filter(({ from, to }) => from === "ada" && to === "ada");
+  expect(own.map(({ message }) => message)).toEqual([complaint]);
 });
 
 test.each([

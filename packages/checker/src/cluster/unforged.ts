@@ -12,12 +12,12 @@ type Message = Signature["message"];
 
 /** The warnings that are known before the search. @param isCut see `forgedInTurns` */
 export function forgeryWarnings({ options, forged = [] }: Cluster, isCut: boolean): readonly string[] {
-  if (liarsOf(options).length === 0 || options.lies !== undefined) return [];
+  if (liarsOf(options).length === 0) return [];
   const advice = "Give the cluster the messages that a liar may need, as lies.";
-  if (forged.length === 0) return [`no message can be forged, since the nodes send none without faults. ${advice}`];
-  return isCut
-    ? [`only messages from the first states without faults are forged, so later ones are missing. ${advice}`]
-    : [];
+  if (forged.length === 0)
+    return [`no message can be forged: the nodes send none without faults, or the liars have no links. ${advice}`];
+  if (!isCut || options.lies !== undefined) return [];
+  return [`only messages from the first states without faults are forged, so later ones may be missing. ${advice}`];
 }
 
 /** Notices if a correct node sends a message that liars don't have, as an answer to a lie or a fault. */

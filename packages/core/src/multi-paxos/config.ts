@@ -20,7 +20,7 @@ export type MultiPaxosOptions = FlowOptions & {
    * keep the order of messages. Where heartbeats overtake others, messages may just be slow. `reportLoss` does not wait for it.
    */
   readonly resendAfterHeartbeats?: number;
-  /** After this many heartbeats without answers from a majority, a leader gives up. The present one counts, so with 1 none stays. Default: 10. */
+  /** After this many heartbeats without answers from a majority, a leader gives up. With 1 it does so at its first heartbeat. Default: 10. */
   readonly silentHeartbeats?: number;
 };
 

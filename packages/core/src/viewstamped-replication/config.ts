@@ -25,7 +25,7 @@ export type VrOptions = FlowOptions & {
    * too slow for a backup to catch up if clients write more than one message holds in each round trip. More only help on links that keep the order.
    */
   readonly partsInflightMax?: number;
-  /** After this many heartbeats without answers from a majority, a primary gives up. The present one counts, so with 1 none stays. Default: 10. */
+  /** After this many heartbeats without answers from a majority, a primary gives up. With 1 it does so at its first heartbeat. Default: 10. */
   readonly silentHeartbeats?: number;
   /**
    * The number of this node's disk: 0 for its first one, and a higher one each time that the disk is lost. If an empty disk is not

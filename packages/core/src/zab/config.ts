@@ -12,7 +12,7 @@ export type ZabOptions = FlowOptions &
     readonly nodes: readonly NodeId[];
     /** The name of the cluster. Messages of other clusters are dropped. */
     readonly cluster?: string;
-    /** After this many heartbeats without answers from a quorum, a leader gives up. The present one counts, so with 1 none stays. Default: 10. */
+    /** After this many heartbeats without answers from a quorum, a leader gives up. With 1 it does so at its first heartbeat. Default: 10. */
     readonly silentHeartbeats?: number;
     /**
      * Whether a leader sends NEWEPOCH again to a follower whose answers are late, and takes ACK-E as a sign of life. Heartbeats must not
