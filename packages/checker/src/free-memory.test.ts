@@ -1,3 +1,4 @@
+import { execFileSync } from "node:child_process";
 import fs from "node:fs";
 import { syncBuiltinESMExports } from "node:module";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
@@ -82,15 +83,25 @@ test.runIf(process.platform === "linux")("memory that can be moved to the disk i
   expect([isMemoryFull(), hasMemoryFor(1_000_000_000)]).toEqual([false, true]);
 });
 
+// Here the real use counts, since it has to fall. So the test has its own process: that of this file keeps the memory of earlier ones.
 test.runIf(process.platform === "linux")("garbage does not end a search", () => {
-  const allowWhatIsUsed = (): void => {
-    const garbage = new Uint8Array(300_000_000);
-    garbage.fill(1);
-    // Here the real use counts, since it has to fall.
-    vi.spyOn(process, "constrainedMemory").mockReturnValue(process.memoryUsage.rss());
-  };
-  for (const isEnough of [() => !isMemoryFull(), () => hasMemoryFor(100_000_000)]) {
+  const program = `
+    import fs from "node:fs";
+    import { syncBuiltinESMExports } from "node:module";
+    import { hasMemoryFor, isMemoryFull } from ${JSON.stringify(new URL("free-memory.ts", import.meta.url))};
+    // Without swap space.
+    fs.readFileSync = () => "";
+    syncBuiltinESMExports();
+    const allowWhatIsUsed = () => {
+      const garbage = new Uint8Array(300_000_000).fill(1);
+      const used = process.memoryUsage.rss();
+      process.constrainedMemory = () => used;
+      return garbage.length;
+    };
     allowWhatIsUsed();
-    expect(isEnough()).toBe(true);
-  }
+    console.log(String(isMemoryFull()));
+    allowWhatIsUsed();
+    console.log(String(hasMemoryFor(100_000_000)));`;
+  const words = ["--single-threaded-gc", "--input-type=module", "--eval", program];
+  expect(execFileSync(process.execPath, words, { encoding: "utf8" })).toBe("false\ntrue\n");
 });
