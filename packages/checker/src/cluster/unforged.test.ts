@@ -2,14 +2,14 @@
 
 import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { prepare } from "../before-search.ts";
 import { warningsOf } from "../report/warnings.ts";
 import { run } from "../run.ts";
 import { simulate } from "../simulation/simulate.ts";
 import { cluster } from "./cluster.ts";
 import type { Cluster, ClusterOptions } from "./cluster.ts";
-import { forgedMessages } from "./forged-messages.ts";
+import { forgedInTurns, forgedMessages } from "./forged-messages.ts";
 
 interface Ordering extends Signature {
   readonly durable: null;
@@ -86,6 +86,15 @@ test.each([
   const subject = ordering(null, options, requests);
   const prepared = await prepare(subject, { started: 0, limits: {}, signal: undefined });
   expect(prepared.warnings).toEqual(Array(count).fill(expect.stringContaining("later ones may be missing")));
+});
+
+test.each([
+  [3, 1],
+  [4, 0],
+])("if %i of four states may be expanded, the search for messages is cut %i times", (expandedMax, cuts) => {
+  const onCut = vi.fn();
+  Array.from(forgedInTurns(ordering(null, {}, 3), undefined, expandedMax, onCut));
+  expect(onCut).toHaveBeenCalledTimes(cuts);
 });
 
 test("lies are forged beside the other messages", () => {

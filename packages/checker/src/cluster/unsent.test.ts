@@ -118,6 +118,11 @@ test("once a cluster has become synchronous, no message is taken back", async ()
   expect((await run(subject)).actions).toContainEqual(expect.objectContaining({ name: "unsend tell", taken: 1 }));
 });
 
+test("to take back either of two equal messages is one transition", async () => {
+  const { actions } = await run(telling([bob], [1, 1], { faults: stops }), { depthMax: 2 });
+  expect(actions).toContainEqual(expect.objectContaining({ name: "unsend tell", taken: 1 }));
+});
+
 test("a picture loses the last one of equal messages", () => {
   const told = { from: "ada", to: "bob", message: { type: "tell" } };
   const trace: Trace = [
@@ -151,12 +156,14 @@ describe("a sender that crashes each time", () => {
     expect(stepsOf(trace)).toEqual(["crash at ada", "unsend tell ada -> bob {n: 1}", "restart at ada"]);
   });
 
-  test.each<Options>([{ network }, { fairness: { deliver: "strong" } }])(
-    "is refused with %j, which hides that",
-    (more) => {
-      expect(() => telling([bob], [1], { ...claimed, ...more })).toThrow("needs a number as faults.crashRecovery");
-    },
-  );
+  test.each<Options>([
+    { network },
+    { fairness: { deliver: "strong" } },
+    { network, synchrony: { timers: {}, since: "recovery" } },
+    { network, eventually: {}, leadsTo: { told: [() => true, () => false] } },
+  ])("is refused with %j, which hides that", (more) => {
+    expect(() => telling([bob], [1], { ...claimed, ...more })).toThrow("needs a number as faults.crashRecovery");
+  });
 
   test.each<Options>([{ faults: { ...faults, crashRecovery: 2 } }, { synchrony: { timers: {} } }, { eventually: {} }])(
     "does not matter with %j",
