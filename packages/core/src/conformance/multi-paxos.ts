@@ -41,7 +41,10 @@ const clusters: fc.Arbitrary<readonly Member<MultiPaxos>[]> = fc.oneof(
   { arbitrary: fc.constant(multiPaxosMembers(["a", "b"], { ...LOW, silentHeartbeats: 3 })), weight: 3 },
   { arbitrary: fc.constant([...multiPaxosMembers(["b", "c"], LOW), JOINING]), weight: 2 },
   // Not in alphabetical order.
-  { arbitrary: fc.constant(multiPaxosMembers(["c", "a", "b"], { ...LOW, polls: true })), weight: 3 },
+  {
+    arbitrary: fc.constant(multiPaxosMembers(["c", "a", "b"], { ...LOW, polls: true, fillsLeftovers: true })),
+    weight: 3,
+  },
   fc.constant(multiPaxosMembers(["a", "b", "c"])),
   fc.constant(multiPaxosMembers(["a", "b", "c", "d", "e"], { polls: true })),
 );

@@ -6,6 +6,7 @@ import type { NodeId } from "../protocol.ts";
 import { andThen, send, unchanged, withChosen, withRole } from "./effects.ts";
 import { campaign } from "./election.ts";
 import { lastAcceptedAfter, learn } from "./learner.ts";
+import { reportLeftovers } from "./leftovers.ts";
 import { GOES_ON } from "./long-phase.ts";
 import type { Accept, Heartbeat, Prepare } from "./messages.ts";
 import { changeRole, LEADERLESS } from "./roles.ts";
@@ -61,10 +62,15 @@ export function onHeartbeat(
   from: NodeId,
   { chosen, round }: Heartbeat,
 ): MultiPaxosStep {
-  return andThen(learn(state, chosen), (next) => {
-    const { state: counted, held } = withHeld(next);
-    return { state: counted, effects: [send(config, counted, from, { type: "heartbeatReply", round, held })] };
-  });
+  return andThen(
+    learn(state, chosen),
+    // This comes first: after the answer, the leader may ask this node to take over.
+    (next) => reportLeftovers(config, next, from, chosen),
+    (next) => {
+      const { state: counted, held } = withHeld(next);
+      return { state: counted, effects: [send(config, counted, from, { type: "heartbeatReply", round, held })] };
+    },
+  );
 }
 
 /** Everything up to `held` is accepted at the promised ballot, or chosen. */

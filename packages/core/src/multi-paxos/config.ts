@@ -16,6 +16,11 @@ export type MultiPaxosOptions = FlowOptions & {
    */
   readonly polls?: boolean;
   /**
+   * Whether no-ops replace the proposals that a former leader still has behind the last slot of the present one. Otherwise these may be
+   * chosen at any later change of the leader. Default: false.
+   */
+  readonly fillsLeftovers?: boolean;
+  /**
    * A message was lost if an acceptor has answered so many later heartbeats, and not the message. Default: 1, which is right if links
    * keep the order of messages. Where heartbeats overtake others, messages may just be slow. `reportLoss` does not wait for it.
    */
@@ -39,7 +44,8 @@ export function multiPaxosConfig(options: MultiPaxosOptions): Config {
   }
   const heartbeats = { resendAfterHeartbeats, silentHeartbeats };
   assertPositive(heartbeats);
-  return { self, cluster, nodes, learners: [], polls, ...flowLimits(options), ...heartbeats };
+  const optional = options.fillsLeftovers === true ? { fillsLeftovers: true } : {};
+  return { self, cluster, nodes, learners: [], polls, ...optional, ...flowLimits(options), ...heartbeats };
 }
 
 /** The number of nodes that are more than half of all. Any two majorities have a node in common. */

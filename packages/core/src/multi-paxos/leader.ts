@@ -8,6 +8,7 @@ import { offerSnapshot } from "./behind.ts";
 import { majorityOf, ofAcceptors, othersOf } from "./config.ts";
 import { andThen, leaderOf, send, setTimer, unchanged, withBehind, withRole } from "./effects.ts";
 import { deliverThrough } from "./learner.ts";
+import { fillLeftovers } from "./leftovers.ts";
 import { awaitPart } from "./long-phase.ts";
 import type { PromiseMessage } from "./messages.ts";
 import { overdueBy, streamAfter } from "./progress.ts";
@@ -25,7 +26,9 @@ export function onPromise(
 ): MultiPaxosStep {
   const { delivered, role } = state.volatile;
   const { after, entries, last, chosen } = message;
-  if (role.type !== "preparing") return onLatePromise(config, state, from, chosen);
+  if (role.type !== "preparing") {
+    return andThen(onLatePromise(config, state, from, chosen), (next) => fillLeftovers(config, next, last));
+  }
   const known = role.promises.find(({ node }) => node === from);
   // A copy of an answer that has been counted.
   if (after !== (known?.reached ?? delivered)) return unchanged(state);

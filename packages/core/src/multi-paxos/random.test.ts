@@ -23,13 +23,14 @@ const SMALL = {
   silentHeartbeats: 4,
   chunksInflightMax: 2,
 };
+const CAREFUL = { ...SMALL, polls: true, fillsLeftovers: true };
 
 const three: Case<MultiPaxos> = { subject, members: multiPaxosMembers(["a", "b", "c"], SMALL) };
 const clusters: readonly (readonly [string, Case<MultiPaxos>])[] = [
   ["one node", { subject, members: multiPaxosMembers(["a"]) }],
   ["two nodes", { subject, members: multiPaxosMembers(["a", "b"], SMALL) }],
   ["three nodes with small limits", three],
-  ["three nodes that ask first", { subject, members: multiPaxosMembers(["a", "b", "c"], { ...SMALL, polls: true }) }],
+  ["three nodes that ask first and fill leftovers", { subject, members: multiPaxosMembers(["a", "b", "c"], CAREFUL) }],
   ["five nodes", { subject, members: multiPaxosMembers(["a", "b", "c", "d", "e"]) }],
 ];
 

@@ -24,6 +24,7 @@ const SMALL = {
   uncommittedMax: 15,
   silentHeartbeats: 4,
   chunksInflightMax: 2,
+  fillsLeftovers: true,
 };
 
 /** Some nodes as acceptors, and some of the others as learners. */

@@ -228,6 +228,7 @@ export type Config = FlowLimits & {
   readonly nodes: readonly NodeId[];
   readonly learners: readonly NodeId[];
   readonly polls: boolean;
+  readonly fillsLeftovers?: boolean;
   readonly resendAfterHeartbeats: number;
   readonly silentHeartbeats: number;
 };

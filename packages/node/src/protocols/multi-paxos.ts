@@ -62,6 +62,7 @@ export const multiPaxosRunnable: Runnable<MultiPaxos> = {
       cluster: setup.cluster,
       nodes: setup.voters,
       polls: setup.asksBeforeElection,
+      fillsLeftovers: true,
       entriesPerMessageMax: setup.commandsPerMessageMax,
       bytesPerMessageMax: setup.bytesPerMessageMax,
       ...UNDER_WAY,

@@ -46,6 +46,24 @@ function testOutages<S extends Signature>(runnable: Runnable<S>): void {
       }
     });
 
+    test("commits no old command of a replaced leader that has followed the next one", async () => {
+      for await (const { members, leader } of clustersOf(runnable, { ...lines, size: 3 })) {
+        members.isCut = (from, to) => from === leader || to === leader;
+        members.request(leader, broadcast(50));
+        expect(members.logged(leader)).toHaveLength(50);
+        const next = await members.leader(OUTAGE_MS_MAX);
+        members.isCut = () => false;
+        members.request(next, runnable.reportLoss(leader));
+        await members.wait(5_000);
+        const present = await members.leader(OUTAGE_MS_MAX);
+        const atRest = members.logged(present);
+        // Otherwise the return of the replaced leader is a change of the leader itself.
+        if (lines.asksBeforeElection) expect(atRest).toEqual([]);
+        members.kill(present);
+        expect(members.logged(await members.leader(OUTAGE_MS_MAX))).toEqual(atRest);
+      }
+    });
+
     test.each(["log", "snapshot"])("goes on if the leader dies while a needed new member gets the %s", async (what) => {
       for await (const { members, leader } of clustersOf(runnable, { ...lines, size: 3 })) {
         members.request(leader, broadcast(16_000));

@@ -4,7 +4,7 @@
  */
 
 import { nodeId } from "@quorate/core";
-import type { Input, NodeId, Signature, State, Step, TotalOrderView } from "@quorate/core";
+import type { Input, NodeId, Plain, Signature, State, Step, TotalOrderView } from "@quorate/core";
 import { HeldTimers } from "../../server/held-timers.ts";
 import { FakeLines } from "../../server/testing/lines.ts";
 import { FakeClock } from "../../shell/fake-clock.ts";
@@ -88,9 +88,13 @@ export class TimedMembers<S extends Signature> {
   }
 
   view(id: NodeId): ProtocolView {
-    const member = this.#members.get(id);
-    if (member === undefined) throw new Error(`${id} does not run.`);
-    return this.#runnable.view(member.config, member.state);
+    const { config, state } = this.#member(id);
+    return this.#runnable.view(config, state);
+  }
+
+  /** The commands in a member's log, committed or not. */
+  logged(id: NodeId): readonly Plain[] {
+    return this.#runnable.logged(this.#member(id).state.durable);
   }
 
   /** The number of messages to a member so far. */
@@ -130,6 +134,12 @@ export class TimedMembers<S extends Signature> {
     };
     await this.until("there is a leader", msMax, () => this.running.some(leads));
     return this.running.find(leads) as NodeId;
+  }
+
+  #member(id: NodeId): Member<S> {
+    const member = this.#members.get(id);
+    if (member === undefined) throw new Error(`${id} does not run.`);
+    return member;
   }
 
   #give(id: NodeId, input: Input<TotalOrderView<S>>): void {
