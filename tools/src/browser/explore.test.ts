@@ -215,6 +215,15 @@ describe.skipIf(lacksBrowser())("the explorer", () => {
     await loop.waitFor({ state: "detached" });
   });
 
+  test("shows the warnings of a report, until they are folded", async () => {
+    workplace.write("lock.ts", lock("!has[who]").replace(/always: .*/, "step: { stays: (state) => true },"));
+    const warning = page.locator(".notices li", { hasText: "step.stays takes one argument" });
+    await warning.waitFor();
+    await page.getByText("1 warning about this model").click();
+    await page.locator(".steps button").first().click();
+    await warning.waitFor({ state: "hidden" });
+  });
+
   test("ends on Ctrl-C", async () => {
     command.kill("SIGINT");
     expect(await once(command, "exit")).toEqual([0, null]);

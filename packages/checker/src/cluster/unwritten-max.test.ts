@@ -1,6 +1,8 @@
 import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
 import { expect, onTestFinished, test } from "vitest";
+import { search } from "../explore/search.ts";
+import { spec } from "../spec.ts";
 import { Walk } from "../explore/walk.ts";
 import { pileText } from "../report/pile.ts";
 import { run } from "../run.ts";
@@ -63,6 +65,14 @@ test.each([
   [4, 5],
 ])("with a bound of %i there are %i states, and the report tells of the constraint", async (unwrittenMax, distinct) => {
   expect(await run(pair({ unwrittenMax }))).toMatchObject({ verdict: "holds", distinct, isConstrained: true });
+});
+
+test("the search of explore names the bound", async () => {
+  const names = new Set<unknown>();
+  const bounded = spec({ about: "A pair.", build: () => pair({ unwrittenMax: 2 }) });
+  const limits = { statesMax: 100, millisecondsMax: Infinity };
+  await search({ title: "pair", spec: bounded, parameters: {} }, limits, (view) => names.add(view.constraintName));
+  expect([...names].at(-1)).toContain("unwrittenMax");
 });
 
 test("the spec's own constraint applies too", async () => {

@@ -137,8 +137,11 @@ export interface SearchView {
   readonly limit: string;
   /** Whether a constraint kept states from being explored. */
   readonly isConstrained: boolean;
-  /** The error that ended it, with the path to it. */
-  /** Its steps are null if they can't be walked in this model. */
+  /** What has cut the search, if not the constraint. */
+  readonly constraintName?: string;
+  /** Why the findings may mean less than they seem to, as in a report. */
+  readonly warnings?: readonly string[];
+  /** The error that ended it, with the path to it. Its steps are null if they can't be walked in this model. */
   readonly failure: { readonly text: string; readonly steps: readonly string[] | null } | null;
 }
 

@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
+import { scriptedCluster } from "../testing/scripted.ts";
 import { model, value } from "../model/model.ts";
 import { spec } from "../spec.ts";
 import { systemOf } from "../subject.ts";
@@ -124,6 +125,15 @@ test("a finding says what its verdict means for its kind of property", async () 
     alwaysPossible: "Can be reached from every state.",
   });
   expect((await texts(true))["quiescent"]).toContain("no state is quiescent");
+});
+
+test("a search has the warnings of a report", async () => {
+  const always = { isFine: () => true };
+  const silent = scriptedCluster({ ada: {}, bob: {} }, { eventually: {}, always, faults: { byzantine: ["bob"] } });
+  const views: SearchView[] = [];
+  const loaded = { title: "silent", spec: spec({ about: "A liar.", build: () => silent }), parameters: {} };
+  await search(loaded, { statesMax: 100, millisecondsMax: Infinity }, (view) => views.push(view));
+  expect(views.at(-1)?.warnings).toEqual([expect.stringContaining("forged")]);
 });
 
 test("a search that a constraint cuts says so", async () => {

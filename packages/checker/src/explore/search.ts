@@ -6,6 +6,7 @@ import { keyOf } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import { REASON, unreachedText, violationText } from "../report/text.ts";
 import { boundOf } from "../report/unjudged.ts";
+import { warningsOf } from "../report/warnings.ts";
 import { open } from "../run.ts";
 import type { Progress, PropertyResult, RunResult } from "../run.ts";
 import { buildSpec, runSpec } from "../run-spec.ts";
@@ -73,7 +74,9 @@ function withEarlier(result: RunResult, earlier: RunResult): RunResult {
 }
 
 function viewOf(walk: Walk, result: RunResult, isRunning: boolean): SearchView {
-  const { distinct, depth, failure, properties, isConstrained } = result;
+  const { distinct, depth, failure, properties, isConstrained, constraintName, fullHeap } = result;
+  // `limit` tells of a full heap.
+  const warnings = warningsOf(result).filter((sentence) => sentence !== fullHeap);
   return {
     isRunning,
     distinct,
@@ -81,6 +84,8 @@ function viewOf(walk: Walk, result: RunResult, isRunning: boolean): SearchView {
     findings: properties.map((property) => findingOf(walk, property, isRunning, boundOf(result))),
     limit: isRunning ? "" : endOf(result),
     isConstrained,
+    ...(constraintName === undefined ? {} : { constraintName }),
+    ...(warnings.length === 0 ? {} : { warnings }),
     failure: failureOf(walk, failure),
   };
 }

@@ -51,6 +51,7 @@ export function Notices(props: Props): VNode {
           )}
         </p>
       )}
+      <Warnings sentences={search.warnings ?? []} />
       {violation !== undefined && !broken.includes(violation.name) && <p class="bad">{violation.text}</p>}
       {fault !== "" && <p class="bad">This state can't be computed: {fault}</p>}
       {missing !== "" && <p class="warning">{missing}</p>}
@@ -60,5 +61,20 @@ export function Notices(props: Props): VNode {
         </p>
       )}
     </div>
+  );
+}
+
+/** They stay for the whole walk, so the user can fold them. */
+function Warnings({ sentences }: { readonly sentences: readonly string[] }): VNode | null {
+  if (sentences.length === 0) return null;
+  return (
+    <details class="warning" open>
+      <summary>{sentences.length === 1 ? "1 warning" : `${sentences.length} warnings`} about this model</summary>
+      <ul>
+        {sentences.map((sentence) => (
+          <li key={sentence}>{sentence}</li>
+        ))}
+      </ul>
+    </details>
   );
 }
