@@ -51,6 +51,7 @@ export const paxosRoundsRunnable: Runnable<PaxosRounds> = {
   layout,
   readMessage: readRoundsMessage,
   acceptsAnywhere: true,
+  logsReads: true,
 
   config(setup) {
     const { self, voters: nodes } = setup;

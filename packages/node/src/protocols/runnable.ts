@@ -109,6 +109,8 @@ export type Runnable<S extends Signature> = {
   readonly layout: Layout<S["durable"]>;
   /** True if every member can give commands to the protocol. Otherwise only the leader can, and gets them from the others. */
   readonly acceptsAnywhere?: true;
+  /** True if each read is an entry of the log. */
+  readonly logsReads?: true;
   /** Whether a message is one of many that should arrive in the order of sending. Others may overtake each other. */
   isInOrder(message: S["message"]): boolean;
   /** Whether a message brings entries for the log. Such messages wait while this member is far behind with applying. */

@@ -193,7 +193,9 @@ export class AppliedState<S extends Signature> {
     const { checkpoint } = storage;
     const latest = checkpoint !== null && checkpoint.applied > (snapshot?.applied ?? 0) ? checkpoint : snapshot;
     if (latest === null) return { applied: 0, state: machine.initial };
-    for (const { command } of runnable.deliveries(durable, 0, latest.applied)) this.saver.onApplied(command);
+    const included = runnable.deliveries(durable, 0, latest.applied);
+    for (const { command } of included) this.saver.onApplied(command);
+    if (runnable.logsReads) this.saver.onLoggedReads(latest.applied - (snapshot?.applied ?? 0) - included.length);
     if (latest === checkpoint) this.saver.onFound(latest);
     else if (checkpoint !== null && checkpoint.applied < latest.applied) this.saver.onRestored(true);
     return { applied: latest.applied, state: machine.fromChunks(latest.chunks) };
@@ -225,6 +227,7 @@ export class AppliedState<S extends Signature> {
   #onOutput(output: ReplicaOutput<AddressedStore>, before: Replica<AddressedStore>): void {
     switch (output.type) {
       case "applied":
+        if (this.#options.runnable.logsReads) this.saver.onLoggedReads(output.index - before.applied - 1);
         this.#onApplied(output, before.state.machine);
         break;
       case "unknown":

@@ -111,6 +111,12 @@ export class Compaction {
     this.#firstAppliedAt ??= now;
   }
 
+  /** So many entries of the log come before an applied command, and deliver nothing. They count as commands that change nothing. */
+  onSkipped(entries: number, bytesEach: number): void {
+    const { commands, bytes, changes } = this.#applied;
+    this.#applied = { commands: commands + entries, bytes: bytes + entries * bytesEach, changes };
+  }
+
   /** Called when so many versions that a compaction had hidden were removed. */
   onSwept(changed: number): void {
     const { commands, bytes, changes } = this.#applied;

@@ -23,6 +23,7 @@ import { HeldTimers } from "./held-timers.ts";
 import { Inbox } from "./inbox.ts";
 import { LinearizableReads } from "./linearizable-reads.ts";
 import { machine } from "./logged-commands.ts";
+import { EMPTY_COMMAND, needsCommand } from "./logged-reads.ts";
 import type { Acknowledged } from "./member-words.ts";
 import { isUpkeep, Overload } from "./overload.ts";
 import { Proposals } from "./proposals.ts";
@@ -444,8 +445,16 @@ export class ReplicatedStore<S extends Signature> implements Replication {
     const logged = { done: this.#shell.isWriting ? this.applied : done, last };
     this.#proposals.onTurn(logged, this.#options.runnable.unlogged?.(this.#config, state));
     this.#overload.look(now, state, done, last);
+    if (this.#options.runnable.logsReads) this.#endReads(done - this.applied);
     if (this.applied >= this.#options.storage.committed || !this.#state.applier.isBehind) this.#becomeReady();
     this.#options.listener.onTurn(this.#view, hasNews);
+  }
+
+  /** See `logged-reads.ts`. If the command fails, a later turn tries again. */
+  #endReads(reads: number): void {
+    const { setup, compaction } = this.#options;
+    if (this.#view.leader !== setup.self || this.#proposals.size > 0 || !needsCommand(reads, compaction)) return;
+    this.propose(EMPTY_COMMAND).catch(() => undefined);
   }
 
   #becomeReady(): void {

@@ -11,6 +11,7 @@ import type { Checkpoint, Storage } from "../storage/index.ts";
 import { Compaction } from "./compaction.ts";
 import type { CompactionLimits } from "./compaction.ts";
 import { LaggingFollowers } from "./lagging-followers.ts";
+import { READ_BYTES } from "./logged-reads.ts";
 import { BREAK_TIMES } from "./stalled-snapshot.ts";
 
 export type StateSaverOptions = {
@@ -84,6 +85,11 @@ export class StateSaver {
 
   onApplied(command: Plain, changes = 1): void {
     this.#compaction.onApplied(command, this.#options.clock.now(), changes);
+  }
+
+  /** So many reads are in the log before an applied command. */
+  onLoggedReads(reads: number): void {
+    this.#compaction.onSkipped(reads, READ_BYTES);
   }
 
   /** `archived` is the size in bytes of what has become part of the history, and `replaced` that of stored pages that were replaced. */
