@@ -18,8 +18,9 @@ import { acknowledge, fromSessionChunks, isNumber, remember } from "./session.ts
 import type { Session } from "./session.ts";
 
 /**
- * Opens a session. Its name is the index of this command. A client that repeats this gets another session; the unused one
- * expires first. `client` identifies the client in the result.
+ * Opens a session. Its name is the index of this command. A client that repeats this gets another session, which takes room like any other.
+ * The client finds its result by `client`, which must be new for each session that it wants, also after its restart: a node that starts
+ * reports the commands of its log again, and in an old session new commands would get the results of old ones.
  */
 export type Register = { readonly type: "register"; readonly client: Plain };
 
@@ -68,7 +69,7 @@ export interface WithSessions<M extends MachineSignature> extends MachineSignatu
 
 /**
  * `machine` behind at most `sessionsMax` sessions. When one more is opened, the least recently used one expires. Every node
- * must have the same limit. Each command takes a search through the sessions.
+ * must have the same limit, for as long as the data exist: a node applies its log again at each start. Each command takes a search through the sessions.
  *
  * @throws RangeError if `sessionsMax` is not a safe integer above zero
  */
