@@ -3,6 +3,7 @@
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import type { Cluster } from "./cluster/cluster.ts";
 import { forgedInTurns } from "./cluster/forged-messages.ts";
+import { checkSubject } from "./subject.ts";
 import { forgeryWarnings } from "./cluster/unforged.ts";
 import { Explorer } from "./engine/explorer.ts";
 import type { LimitName } from "./engine/limits.ts";
@@ -32,6 +33,7 @@ export interface Prepared {
 
 /** Finds the messages that may be forged, which can take long. If a limit stops that, `prepared` has none, and must not be explored. */
 export async function prepare(subject: Cluster | Model, bounds: Bounds): Promise<Prepared> {
+  settingUp(() => checkSubject(subject));
   if (subject.kind === "model") return { prepared: subject, stop: null, warnings: [] };
   let isCut = false;
   const turns = forgedInTurns(subject, undefined, undefined, () => (isCut = true));

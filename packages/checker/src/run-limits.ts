@@ -1,6 +1,7 @@
 import type { CheckpointPlace } from "./checkpoint/checkpoints.ts";
 import type { DiskPlace } from "./disk/disk-search.ts";
 import type { Limits } from "./engine/limits.ts";
+import type { LimitKinds } from "./given-limits.ts";
 
 export interface RunLimits extends Limits {
   readonly millisecondsMax?: number;
@@ -31,3 +32,18 @@ export interface RunLimits extends Limits {
    */
   readonly checksPurity?: boolean;
 }
+
+export const RUN_LIMITS: LimitKinds<RunLimits> = {
+  statesMax: "number",
+  depthMax: "number",
+  millisecondsMax: "number",
+  statesExpected: "number",
+  seed: "number",
+  countsBeyondDepth: "other",
+  checkpoint: "other",
+  disk: "other",
+  reduce: "other",
+  noticesMissingFields: "other",
+  isBrief: "other",
+  checksPurity: "other",
+};

@@ -29,6 +29,8 @@ import { pileIn } from "./report/pile.ts";
 import { systemOf } from "./subject.ts";
 import { reasonOf, settingUp, SubjectError } from "./subject-error.ts";
 import { hasPrefix } from "./cluster/prefix.ts";
+import { givenLimits } from "./given-limits.ts";
+import { RUN_LIMITS } from "./run-limits.ts";
 import { prefixWarnings } from "./cluster/prefix-warnings.ts";
 import { ClusterSystem } from "./cluster/system.ts";
 import { constraintName } from "./cluster/unwritten-max.ts";
@@ -63,11 +65,12 @@ const GRACE_MILLISECONDS = 500;
  */
 export async function run(
   subject: Cluster | Model,
-  limits: RunLimits = {},
+  given: RunLimits = {},
   onProgress: (progress: Progress) => void = () => {},
   signal?: AbortSignal,
   share?: Share,
 ): Promise<RunResult> {
+  const limits = givenLimits("run(...)", given, RUN_LIMITS);
   try {
     return await runAllSearches(subject, { started: performance.now(), limits, onProgress, signal, share });
   } catch (error) {

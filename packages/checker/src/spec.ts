@@ -86,7 +86,7 @@ export interface Spec {
   readonly about: string;
   readonly parameters: Parameters;
   readonly matrix?: Matrix;
-  /** The state space for one choice of the parameters. */
+  /** The state space for one choice of the parameters. Those that are left out have their defaults. */
   build(values: ParameterValues): Cluster | Model;
 }
 
@@ -135,6 +135,16 @@ export function spec<P extends Parameters = { readonly [name: string]: never }>(
     about: definition.about,
     parameters,
     ...(matrix === undefined ? {} : { matrix }),
-    build: (values) => definition.build(values as ValuesOf<P>),
+    build: (values) => definition.build(withDefaults(parameters, values) as ValuesOf<P>),
   };
+}
+
+/** A parameter that is undefined would switch off what it counts, such as crashes. An unknown one gets a warning of the process. */
+function withDefaults(parameters: Parameters, values: ParameterValues = {}): ParameterValues {
+  const names = Object.keys(parameters);
+  for (const name of Object.keys(values).filter((other) => !names.includes(other))) {
+    process.emitWarning(`build(...) got ${name}, which is not a parameter of its spec.${didYouMean(name, names)}`);
+  }
+  const lacking = Object.entries(parameters).filter(([name]) => values[name] === undefined);
+  return { ...values, ...Object.fromEntries(lacking.map(([name, parameter]) => [name, parameter.default])) };
 }

@@ -120,6 +120,9 @@ export function reportMutant(
   console.report(`${mark}  ${jobTitle(job).padEnd(58)} ${verdict}  ${colors.dim(found)}`);
   console.report(colors.dim(`        ${mutant.about} ${mutant.source}.`));
   if (mutant.reference !== undefined) console.report(colors.dim(`        ${referenceText(mutant.reference)}`));
+  // A typing error in the edit throws too, and only the reader can tell.
+  const [thrown] = caught === null ? [] : (result.failure?.error.message.split("\n") ?? []);
+  if (thrown !== undefined) console.report(colors.dim(`        ${thrown}`));
   if (fault !== null) console.report(colors.red(`        ${fault}`));
   if (show === true && caught?.trace) {
     reportTrace(console, result);

@@ -70,6 +70,23 @@ test("a merge still knows what a constraint has cut, and the last value of a par
   expect((await workplace.check("merge", "cut.json")).stdout).toContain("ended 4 of them early");
 });
 
+test("the gate warns that it checks one cell of a matrix without a manifest, also in its results", async () => {
+  workplace.write(
+    "table/roles/spec.ts",
+    `import { flag, model, spec, value } from "@quorate/checker";
+     export default spec({
+       about: "a",
+       parameters: { broken: flag("broken") },
+       matrix: { rows: [], columns: "broken", claims: { safe: ["fine"] } },
+       build: ({ broken }) => model({ n: value(0) }, { actions: () => ({}), deadlock: "allowed", always: { fine: () => !broken } }),
+     });`,
+  );
+  const { stdout, code } = await workplace.check("--specs", "table", "--junit", "table.xml");
+  expect(code).toBe(EXIT.ok);
+  for (const text of [stdout, workplace.read("table.xml")])
+    expect(text).toContain("checks only one cell of this matrix");
+});
+
 test("a name that stands twice, and a model without properties, are warned of", async () => {
   workplace.write("twice.ts", specWith(`always: { never: () => false }, always: {}`));
   const { stdout, stderr, code } = await workplace.check("run", "twice.ts");

@@ -24,8 +24,13 @@ test("a mutant does not count if the spec throws without its edit", async () => 
 
 test.each([
   ["counter <= limit", EXIT.expectation, "limit is not defined"],
+  ["(() => { const end = end + 1; return counter < end; })()", EXIT.expectation, "before initialization"],
   ['JSON.parse("{")', EXIT.ok, "caught by totality"],
-])("an unknown name in the edit is not a step that throws: %s", async (replace, expected, text) => {
-  const { code, stdout } = await checked({ find: "counter < max", replace, property: "totality" });
-  expect([code, stdout]).toEqual([expected, expect.stringContaining(text)]);
-});
+  ["counter.sise.max", EXIT.ok, "threw TypeError: Cannot read properties of undefined (reading 'max')\n"],
+])(
+  "an unknown name in the edit is not a step that throws, and other errors are shown: %s",
+  async (replace, expected, text) => {
+    const { code, stdout } = await checked({ find: "counter < max", replace, property: "totality" });
+    expect([code, stdout]).toEqual([expected, expect.stringContaining(text)]);
+  },
+);

@@ -34,6 +34,8 @@ export type Job = Pick<RunLimits, "isBrief"> &
         readonly reduce: boolean;
         /** By default false. */
         readonly noticesMissingFields?: boolean;
+        /** Added to those of the result. */
+        readonly warning?: string;
       }
     | { readonly type: "mutant"; readonly files: SpecFiles; readonly mutant: Mutant }
   );
@@ -43,13 +45,17 @@ export function briefly(job: Job): Job {
   return { ...job, isBrief: true };
 }
 
+const ONE_CELL = "the gate checks only one cell of this matrix, with the defaults. A manifest can name the others.";
+
 /** The gate models of a spec, reduced where the manifest has the counts for it; with `isFull`, none is. */
 export async function modelJobs(files: SpecFiles, isFull: boolean): Promise<readonly Job[]> {
-  const settings = gateSettings(await loadSpec(files), readManifest(files), files.name);
+  const [spec, manifest] = [await loadSpec(files), readManifest(files)];
+  const settings = gateSettings(spec, manifest, files.name);
+  const warned = manifest === null && spec.matrix !== undefined ? { warning: ONE_CELL } : {};
   const noticesMissingFields = !(await isShipped(files.specFile));
   return settings.map((found) => {
     const reduce = !isFull && found.expect?.reduced !== undefined;
-    return { type: "model", files, setting: found, reduce, noticesMissingFields };
+    return { type: "model", files, setting: found, reduce, noticesMissingFields, ...warned };
   });
 }
 
@@ -166,9 +172,10 @@ export async function doJob(
   const usual = { ...LIMITS, isBrief: job.isBrief ?? false };
   if (job.type === "model") {
     const { parameters, expect } = job.setting;
-    const { reduce, noticesMissingFields = false } = job;
+    const { reduce, noticesMissingFields = false, warning } = job;
     const limits = { ...usual, ...roomFor(expect), reduce, noticesMissingFields };
-    const result = await runSpec(jobTitle(job), original, parameters, limits, { onProgress, engines });
+    const found = await runSpec(jobTitle(job), original, parameters, limits, { onProgress, engines });
+    const result = warning === undefined ? found : { ...found, oddOptions: [...(found.oddOptions ?? []), warning] };
     return { parameters, result, breaksUnedited: false };
   }
   const { mutant } = job;
@@ -186,7 +193,7 @@ export async function doJob(
   }
   const thrown = result.failure?.error.cause;
   // Edits have no type check, and one may outlive a name that it uses.
-  if (mutant.property === TOTALITY && thrown instanceof ReferenceError && thrown.message.endsWith(" is not defined")) {
+  if (mutant.property === TOTALITY && thrown instanceof ReferenceError) {
     throw new UserError(EXIT.expectation, `${jobTitle(job)} does not fit the code that it edits: ${thrown.message}.`);
   }
   const caught = catchOf(mutant, result);

@@ -15,6 +15,8 @@ import { keyOf } from "../properties.ts";
 import type { PropertyId } from "../properties.ts";
 import { hasPrefix } from "../cluster/prefix.ts";
 import { constraintName } from "../cluster/unwritten-max.ts";
+import { givenLimits } from "../given-limits.ts";
+import type { LimitKinds } from "../given-limits.ts";
 import { prefixWarnings } from "../cluster/prefix-warnings.ts";
 import { NO_PROPERTIES } from "../report/warnings.ts";
 import type { PropertyResult, RunResult } from "../run.ts";
@@ -41,6 +43,13 @@ export interface SimulationLimits {
   /** The length of a run that does not end by itself. Defaults to 500. */
   readonly stepsMax?: number;
 }
+
+const LIMITS: LimitKinds<SimulationLimits> = {
+  seed: "number",
+  runsMax: "number",
+  millisecondsMax: "number",
+  stepsMax: "number",
+};
 
 /** A simulation's progress. */
 export interface SimulationProgress {
@@ -78,13 +87,13 @@ const TIMER_RUNS_MAX = 100;
 const TIMER_MILLISECONDS_MAX = 3_000;
 
 /** Makes random runs until a property breaks or a limit is reached. @throws SubjectError if the subject can't be explored */
-export function simulate(
+export async function simulate(
   subject: Cluster | Model,
   limits: SimulationLimits,
   onProgress: (progress: SimulationProgress) => void = () => {},
   signal?: AbortSignal,
 ): Promise<SimulationResult> {
-  return simulateWith(watchdogFor(), subject, limits, onProgress, signal);
+  return simulateWith(watchdogFor(), subject, givenLimits("simulate(...)", limits, LIMITS), onProgress, signal);
 }
 
 /** As `simulate`. Once the subject is set up, its functions are called under `watchdog`, unless they have returned before. */

@@ -18,9 +18,9 @@ import { isAboutRuns, levelsTo, PROPERTY_KINDS } from "../properties.ts";
 import type { PropertyKind } from "../properties.ts";
 import { collected } from "../report/console.ts";
 import { reportTrace } from "../report/text.ts";
-import { boundOf, onlyWithin } from "../report/unjudged.ts";
+import { boundOf, onlyWithin, unjudgedNotes } from "../report/unjudged.ts";
 import { warningsOf } from "../report/warnings.ts";
-import type { RunLimits, RunResult } from "../run.ts";
+import type { PropertyResult, RunLimits, RunResult } from "../run.ts";
 import { runSpec } from "../run-spec.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
 import { systemOf } from "../subject.ts";
@@ -103,11 +103,27 @@ export async function toHold(this: unknown, received: unknown, options: HoldOpti
     throw new TypeError(`${ofRuns.name} is about whole runs, so it needs all states: leave out depthMax.`);
   }
   // Otherwise a test of one such property would pass without a state that it is about.
-  const isUntested = result.properties.some(
+  const untested = result.properties.filter(
     ({ kind, verdict }) =>
       (kind === "sometimes" && verdict === "unknown") || (kind === "quiescent" && result.quiescent === 0),
   );
-  return matched(result, this, property, property === undefined || !isUntested);
+  const match = matched(result, this, property, property === undefined || untested.length === 0);
+  if (match.pass && !isNegated(this)) warn([...untestedNotes(result, untested), ...unjudgedNotes(result)]);
+  if (!match.pass && isNegated(this)) warn(unbrokenNotes(result, property));
+  return match;
+}
+
+function untestedNotes({ limit: stop }: RunResult, untested: readonly PropertyResult[]): readonly string[] {
+  if (stop !== "max-depth") return [];
+  return untested.map(({ name }) => `${name} was not tested: no state within depthMax is one that it is about.`);
+}
+
+/** `.not` also passes if something is never reached, as in a model that is too small for its bug. A test may mean that of `sometimes`. */
+function unbrokenNotes({ properties }: RunResult, property: string | undefined): readonly string[] {
+  if (properties.some(({ verdict }) => verdict === "violated")) return [];
+  return properties
+    .filter(({ name, kind, verdict }) => verdict === "unreached" && !(kind === "sometimes" && name === property))
+    .map(({ name }) => `.not.toHold() passes without a counterexample, only since ${name} is never reached.`);
 }
 
 /**

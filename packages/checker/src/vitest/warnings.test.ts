@@ -57,3 +57,39 @@ test("toSurvive warns of a property that breaks within the prefix", async () => 
   const warnings = await warningsOf(() => toSurvive(subject, { property: "quiet", kind: "always", steps: [] }));
   expect(warnings).toEqual([expect.stringContaining("does not hold before prefix[0]")]);
 });
+
+type Counter = { readonly n: number };
+const never = (): boolean => false;
+const counter = (options: object) =>
+  model(
+    { n: value<number>(0) },
+    { actions: (action) => ({ add: action(({ n }) => (n < 5 ? { n: n + 1 } : undefined)) }), ...options },
+  );
+
+test("toHold warns of properties that its depth or a constraint leaves unjudged", async () => {
+  const deep = counter({ quiescent: { ends: never }, sometimes: { far: never, near: () => true } });
+  expect(await warningsOf(() => toHold(deep, { depthMax: 2 }))).toEqual([
+    expect.stringMatching(/^ends was not tested/),
+    expect.stringMatching(/^far was not tested/),
+  ]);
+  vi.restoreAllMocks();
+  const cut = counter({ alwaysPossible: { back: ({ n }: Counter) => n === 0 }, constraint: ({ n }: Counter) => n < 3 });
+  expect(await warningsOf(() => toHold(cut))).toEqual(["Not judged for back: runs that go beyond the model's bounds."]);
+});
+
+test.each([
+  [{ sometimes: { far: never } }, undefined, ["far"]],
+  [{ fairness: "weak", leadsTo: { then9: [never, never] } }, "then9", ["then9"]],
+  [{ sometimes: { far: never } }, "far", []],
+  [{ sometimes: { far: never }, always: { small: ({ n }: Counter) => n < 3 } }, undefined, []],
+])("not.toHold warns if it has no counterexample: %o, property %s", async (options, property, names) => {
+  const warnings = await warningsOf(async () => {
+    const match = await toHold.call(
+      { isNot: true },
+      counter({ deadlock: "allowed", ...options }),
+      property === undefined ? {} : { property },
+    );
+    return { ...match, pass: !match.pass };
+  });
+  expect(warnings).toEqual(names.map((name) => expect.stringContaining(`only since ${name} is never reached`)));
+});
