@@ -13,6 +13,7 @@ import type { Linker } from "../mutants/linker.ts";
 import type { Mutant } from "../mutants/mutant.ts";
 import type { Expectation } from "../manifest.ts";
 import { isAboutRuns } from "../properties.ts";
+import { boundOf } from "../report/unjudged.ts";
 import type { Progress, PropertyResult, RunLimits, RunResult } from "../run.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
 import type { Trace } from "../trace/trace.ts";
@@ -134,7 +135,9 @@ export function catchOf({ property }: Mutant, result: RunResult): Catch | null {
   const caught = resultOfOnly(result, property).properties.find(isBroken);
   if (caught === undefined) return null;
   const isUnreached = caught.verdict === "unreached";
-  const text = isUnreached ? `${caught.name}, never reached` : caught.name;
+  const bound = boundOf(result);
+  const within = bound === null ? "" : ` within the ${bound}`;
+  const text = isUnreached ? `${caught.name}, never reached${within}` : caught.name;
   return { text, trace: caught.trace, isUnreached, isOfRuns: isAboutRuns(caught.kind) };
 }
 

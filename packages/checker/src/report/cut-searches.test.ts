@@ -7,6 +7,7 @@ import { reportHolding } from "../cli/replay-command.ts";
 import { judge } from "../expectation.ts";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
+import { catchOf } from "../gate/jobs.ts";
 import { run } from "../run.ts";
 import { simulate } from "../simulation/simulate.ts";
 import { partVerdictOf } from "../simulation/verdict.ts";
@@ -97,6 +98,14 @@ test.each([
     expect(reportMutant(console, { type: "mutant", files, mutant }, ended).reason).toBe(reason);
   });
   expect(lines.at(-1)?.trim()).toBe(reason);
+});
+
+test.each([
+  [1, "goal, never reached within the constraint"],
+  [3, "goal, never reached"],
+])("a mutant that is caught by an unreached goal, with numbers up to %i", async (max, text) => {
+  const mutant = { id: "1", about: "", source: "", file: "", find: "", replace: "", parameters: {}, property: "goal" };
+  expect(catchOf(mutant, await run(counter(max, { sometimes: { goal: () => false } })))?.text).toBe(text);
 });
 
 test.each([
