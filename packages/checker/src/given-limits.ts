@@ -7,25 +7,26 @@ import { didYouMean } from "@quorate/core/words";
 export type LimitKinds<Limits> = { readonly [Name in keyof Limits]-?: "number" | "other" };
 
 /**
- * The limits with numbers in place of texts such as "100", and without those that are null. An unknown one gets a warning of the process.
- *
- * @throws TypeError if one that should be a number is none
+ * The limits with numbers in place of texts such as "100", and without those that are null. One that is unknown, or should be a number and
+ * is none, is left out with a warning of the process.
  */
 export function givenLimits<Limits extends object>(call: string, limits: Limits, kinds: LimitKinds<Limits>): Limits {
   const known = Object.keys(kinds);
   for (const name of Object.keys(limits).filter((other) => !known.includes(other))) {
     process.emitWarning(`${call} ignores ${name}, which is not one of its limits.${didYouMean(name, known)}`);
   }
-  const fields = known.flatMap((name) => {
+  const fields = known.flatMap((name): (readonly [string, unknown])[] => {
     const value = limits[name as keyof Limits];
     if (value === undefined || value === null) return [];
-    return [[name, kinds[name as keyof Limits] === "number" ? numberOf(value, `${name} of ${call}`) : value] as const];
+    if (kinds[name as keyof Limits] === "other") return [[name, value]];
+    if (isNumeric(value)) return [[name, Number(value)]];
+    process.emitWarning(`${call} ignores ${name}: ${inspect(value)} is not a number.`);
+    return [];
   });
   return Object.fromEntries(fields) as Limits;
 }
 
-function numberOf(value: unknown, place: string): number {
-  const isNumeric = typeof value === "number" || (typeof value === "string" && value.trim() !== "");
-  if (isNumeric && !Number.isNaN(Number(value))) return Number(value);
-  throw new TypeError(`${place} is ${inspect(value)}, and should be a number`);
+function isNumeric(value: unknown): boolean {
+  const isBlank = typeof value === "string" && value.trim() === "";
+  return ["number", "bigint", "string"].includes(typeof value) && !isBlank && !Number.isNaN(Number(value));
 }

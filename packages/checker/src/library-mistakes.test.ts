@@ -5,6 +5,8 @@ import { model, value } from "./model/model.ts";
 import { run } from "./run.ts";
 import { simulate } from "./simulation/simulate.ts";
 import { integer, spec } from "./spec.ts";
+import { systemOf } from "./subject.ts";
+import { scriptedCluster } from "./testing/scripted.ts";
 
 const counter = (max: number, options: object = {}) =>
   model(
@@ -29,7 +31,13 @@ test.each([
   [{}, "violated", []],
   [undefined, "violated", []],
   [{ max: undefined }, "violated", []],
+  [null, "violated", []],
+  [{ max: null }, "violated", []],
   [{ max: 0 }, "holds", []],
+  [Object.create({ max: 0 }), "holds", []],
+  [{ max: 0, ofAnother: 1 }, "holds", []],
+  [{ max: Number.NaN }, "holds", ["build(...) got NaN for max, which should be a number."]],
+  [{ max: "many" }, "holds", ["build(...) got 'many' for max, which should be a number."]],
   [{ mac: 2 }, "violated", ["build(...) got mac, which is not a parameter of its spec. Did you mean max?"]],
 ])("build(%o) has the defaults", async (values, verdict, sentences) => {
   const warned = warnings();
@@ -48,10 +56,15 @@ test.each([
   ["", "''"],
   ["60s", "'60s'"],
   [Number.NaN, "NaN"],
-])("the limit %o is an error", async (given, shown) => {
+])("the limit %o is left out, with a warning", async (given, shown) => {
+  const warned = warnings();
   const limits = { millisecondsMax: given } as never;
-  await expect(run(counter(3), limits)).rejects.toThrow(`millisecondsMax of run(...) is ${shown}, and should be`);
-  await expect(simulate(counter(3), limits)).rejects.toThrow(`millisecondsMax of simulate(...) is ${shown}`);
+  expect((await run(counter(3), limits)).verdict).toBe("violated");
+  expect((await simulate(counter(3), limits)).found).not.toBeNull();
+  const sentences = ["run", "simulate"].map(
+    (call) => `${call}(...) ignores millisecondsMax: ${shown} is not a number.`,
+  );
+  expect(warned()).toEqual(sentences);
 });
 
 test("an unknown limit gets a warning", async () => {
@@ -69,8 +82,10 @@ test.each([
   [undefined, "this is not a cluster(...) or a model(...)"],
   [counter(3, { always: { isSmall: undefined } }), "always.isSmall is undefined"],
   [counter(3, { refines: { other: undefined } }), "refines.other is undefined"],
+  [scriptedCluster({ ada: {} }, { nodeSteps: { grows: undefined as never } }), "nodeSteps.grows is undefined"],
   [counter(3, { actions: () => ({ add: undefined }) }), "actions.add is undefined"],
 ])("what can't be explored is named: %#", async (subject, text) => {
   await expect(run(subject as never)).rejects.toThrow(text);
   await expect(simulate(subject as never, { runsMax: 1 })).rejects.toThrow(text);
+  expect(() => systemOf(subject as never)).toThrow(text);
 });

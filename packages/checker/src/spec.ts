@@ -3,6 +3,7 @@
  * lists the models to run and their expected results.
  */
 
+import { inspect } from "node:util";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Model } from "./model/model.ts";
 import { anything, each, fields, func, list, text } from "./options.ts";
@@ -139,12 +140,21 @@ export function spec<P extends Parameters = { readonly [name: string]: never }>(
   };
 }
 
-/** A parameter that is undefined would switch off what it counts, such as crashes. An unknown one gets a warning of the process. */
-function withDefaults(parameters: Parameters, values: ParameterValues = {}): ParameterValues {
+/** A parameter that is undefined would switch off what it counts, such as crashes. Probable mistakes get a warning of the process. */
+function withDefaults(parameters: Parameters, values: ParameterValues | undefined): ParameterValues {
   const names = Object.keys(parameters);
-  for (const name of Object.keys(values).filter((other) => !names.includes(other))) {
+  const complete = { ...values };
+  for (const [name, { default: usual }] of Object.entries(parameters)) {
+    const value = values?.[name] ?? usual;
+    if (typeof value !== typeof usual || Number.isNaN(value)) {
+      process.emitWarning(`build(...) got ${inspect(value)} for ${name}, which should be a ${typeof usual}.`);
+    }
+    complete[name] = value;
+  }
+  // If none is lacking, these are not misspelt: a spec may pass all its values on to another one.
+  const others = Object.keys(values ?? {}).filter((name) => !names.includes(name));
+  for (const name of names.some((own) => values?.[own] === undefined) ? others : []) {
     process.emitWarning(`build(...) got ${name}, which is not a parameter of its spec.${didYouMean(name, names)}`);
   }
-  const lacking = Object.entries(parameters).filter(([name]) => values[name] === undefined);
-  return { ...values, ...Object.fromEntries(lacking.map(([name, parameter]) => [name, parameter.default])) };
+  return complete;
 }

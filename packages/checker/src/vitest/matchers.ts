@@ -108,14 +108,14 @@ export async function toHold(this: unknown, received: unknown, options: HoldOpti
       (kind === "sometimes" && verdict === "unknown") || (kind === "quiescent" && result.quiescent === 0),
   );
   const match = matched(result, this, property, property === undefined || untested.length === 0);
-  if (match.pass && !isNegated(this)) warn([...untestedNotes(result, untested), ...unjudgedNotes(result)]);
+  if (match.pass && !isNegated(this)) warn([...untested.map(untestedNote), ...unjudgedNotes(result)]);
   if (!match.pass && isNegated(this)) warn(unbrokenNotes(result, property));
   return match;
 }
 
-function untestedNotes({ limit: stop }: RunResult, untested: readonly PropertyResult[]): readonly string[] {
-  if (stop !== "max-depth") return [];
-  return untested.map(({ name }) => `${name} was not tested: no state within depthMax is one that it is about.`);
+/** Only `depthMax` lets a test pass with such a property. */
+function untestedNote({ name }: PropertyResult): string {
+  return `${name} was not tested: no state within depthMax is one that it is about.`;
 }
 
 /** `.not` also passes if something is never reached, as in a model that is too small for its bug. A test may mean that of `sometimes`. */

@@ -81,6 +81,7 @@ test.each([
   [{ sometimes: { far: never } }, undefined, ["far"]],
   [{ fairness: "weak", leadsTo: { then9: [never, never] } }, "then9", ["then9"]],
   [{ sometimes: { far: never } }, "far", []],
+  [{ sometimes: { far: never }, fairness: "weak", eventually: { stuck: never }, deadlock: "allowed" }, undefined, []],
   [{ sometimes: { far: never }, always: { small: ({ n }: Counter) => n < 3 } }, undefined, []],
 ])("not.toHold warns if it has no counterexample: %o, property %s", async (options, property, names) => {
   const warnings = await warningsOf(async () => {
