@@ -18,6 +18,8 @@ export const voters: readonly NodeId[] = ["a1", "a2", "a3"].map((end) => nodeId(
 
 type Limits = {
   readonly logBytes: number;
+  /** By default, only the size limits the log. */
+  readonly logCommands?: number;
   readonly requestTimeoutMs: number;
   /** These replace the shares of this process. */
   readonly shares?: Partial<MemoryShares>;
@@ -51,7 +53,8 @@ export class Trio<S extends Signature> {
   #makeRoom: (() => void) | null = null;
   #hasRoom = false;
 
-  constructor(runnable: Runnable<S>, { logBytes, requestTimeoutMs, shares }: Limits, host?: Host<S>) {
+  constructor(runnable: Runnable<S>, limits: Limits, host?: Host<S>) {
+    const { logBytes, logCommands = Infinity, requestTimeoutMs, shares } = limits;
     const listeners: ReplicationListener[] = [];
     const common = { ...memoryShares(), ...shares };
     this.spares = voters.map(() => new SpareMemory(common.callBytes));
@@ -84,7 +87,7 @@ export class Trio<S extends Signature> {
         lines: this.lines.of(self),
         forward: (to, commands) =>
           this.#reached(self, to)?.takeForwarded(commands) ?? Promise.resolve({ type: "unsent" }),
-        compaction: { commands: Infinity, bytes: logBytes, kept: 0.05, changedBytes: Infinity },
+        compaction: { commands: logCommands, bytes: logBytes, kept: 0.05, changedBytes: Infinity },
         commonShares: () => common,
         spare: this.spares[at] as SpareMemory,
         requestTimeoutMs,
