@@ -254,6 +254,16 @@ describe("the leader", () => {
     expect(sent(again.effects)).toEqual([b, c].map((to) => [to, message(2, entries(2, 1, [noop(2)]))]));
   });
 
+  test("keeps only so many reads of its followers while it has no majority", () => {
+    const config = { ...configOf(a), uncommittedMax: 2 };
+    const reads = [1, 2, 3].map((id) => from(b, 1, { type: "readIndex", id }));
+    const waiting = (step: FixedLeaderStep) => after(config, step, ...reads).state.volatile.role;
+    expect(waiting(started(a))).toMatchObject({ reads: { waiting: [{ id: 1 }, { id: 2 }, { id: 3 }] } });
+    const heartbeats = Array.from({ length: 10 }, () => ({ type: "timeout", timer: "heartbeat" }) as const);
+    const alone = after(config, started(a), ...heartbeats);
+    expect(waiting(alone)).toMatchObject({ reads: { waiting: [{ id: 1 }, { id: 2 }] } });
+  });
+
   test("counts as lost once it is silent, or has no majority", () => {
     const follower = after(configOf(b), started(b), from(a, 1, entries(0, 0, [noop(1)])));
     expect(leaderOf(b, follower)).toBe(a);

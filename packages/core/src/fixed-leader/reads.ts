@@ -17,13 +17,15 @@ export function onRead(config: Config, state: FixedLeaderState, request: Read): 
   return { state, effects: [send(config, state, leader, { type: "readIndex", id: request.id })] };
 }
 
-/** A follower's read. */
+/** A follower's read. A leader without a majority never steps down, so it keeps only so many: the follower's client repeats its read. */
 export function onReadIndex(
   config: Config,
   state: FixedLeaderState,
   from: NodeId,
   message: ReadIndex,
 ): FixedLeaderStep {
+  const isFull = (leaderOf(state)?.reads.waiting.length ?? 0) >= config.uncommittedMax;
+  if (isFull && knownLeader(config, state) === null) return unchanged(state);
   return takeRead(config, state, { from, id: message.id });
 }
 
