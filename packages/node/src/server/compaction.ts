@@ -37,8 +37,8 @@ const SHARED_TIMES = 2;
 /** Numbers of commands, their bytes, and the keys and versions that they changed, since this process started. */
 type Count = { readonly commands: number; readonly bytes: number; readonly changes: number };
 
-/** A saved state, with what was applied up to it. */
-type Mark = { readonly checkpoint: Checkpoint } & Count;
+/** A saved state, with what was applied up to it. `isFound` if a start has found it. */
+type Mark = { readonly checkpoint: Checkpoint; readonly isFound?: true } & Count;
 
 type Situation = {
   /** Whether the member has no others. */
@@ -177,15 +177,17 @@ export class Compaction {
    */
   next(needed: number = Infinity, isAlone = false, shared = 0): Checkpoint | null {
     const { commands, bytes, kept } = this.#limits;
+    const log = this.#since(this.#cut);
+    // A start knows only the latest state. At a member that restarts often, none would ever get old.
+    const isOverdue = log.commands >= commands * (1 + 2 * kept) || log.bytes >= bytes * (1 + 2 * kept);
     const isOld = (of: Mark): boolean => {
-      if (isAlone) return true;
+      if (isAlone || (isOverdue && of.isFound === true)) return true;
       const since = this.#since(of);
       return since.commands >= commands * kept || since.bytes >= bytes * kept;
     };
     // Only the latest sufficiently old state is needed. The others would keep pages on the disk.
     const latest = this.#marks.findLastIndex(isOld);
     if (latest > 0) this.#marks = this.#marks.slice(latest);
-    const log = this.#since(this.#cut);
     const [chosen] = this.#marks;
     if (chosen === undefined || !isOld(chosen)) return null;
     const share = kept + (isAlone ? 0 : 1);

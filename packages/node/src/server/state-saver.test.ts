@@ -72,6 +72,25 @@ test("commands before the state that a start has found are not new data", () => 
   expect(saver.room()).toBe(null);
 });
 
+test("a member that restarts before any of its states is old still cuts its log", () => {
+  const cutAt = (logged: number): number | undefined => {
+    const { saver } = busy();
+    for (let applied = 1; applied <= logged; applied++) saver.onApplied("");
+    saver.onFound({ applied: logged, chunks: [] });
+    saver.onApplied("");
+    return saver.cut(null)?.applied;
+  };
+  // The limit is 100 commands, and a tenth more stays.
+  expect([cutAt(118), cutAt(120)]).toEqual([undefined, 120]);
+});
+
+test("and so does one with few large commands", () => {
+  const { saver } = busy();
+  saver.onApplied("x".repeat(1_300_000));
+  saver.onFound({ applied: 1, chunks: [] });
+  expect(saver.cut(null)?.applied).toBe(1);
+});
+
 test("pages that were replaced count as released once a saved state has taken the place of the one that has them", async () => {
   const { saver, writes, clock, released } = busy();
   const later = (): void => {

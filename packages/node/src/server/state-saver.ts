@@ -107,7 +107,7 @@ export class StateSaver {
   /** A start has found this state, after the commands that were applied so far. The log can be cut there when it is long enough. */
   onFound(checkpoint: Checkpoint): void {
     this.#relievedAt = this.#compaction.appliedBytes;
-    this.#compaction.onSaved(this.#compaction.mark(checkpoint));
+    this.#compaction.onSaved({ ...this.#compaction.mark(checkpoint), isFound: true });
   }
 
   /** A snapshot from another member has replaced the state. `hasSaved` if the disk has a saved state, which is then an earlier one. */
