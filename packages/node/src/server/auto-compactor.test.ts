@@ -4,7 +4,10 @@ import { AutoCompactor } from "./auto-compactor.ts";
 import type { AutoCompaction } from "../config/options.ts";
 
 /** A store with ten new revisions a second, and its compactions. */
-function rig(mode: AutoCompaction): {
+function rig(
+  mode: AutoCompaction,
+  first = 0,
+): {
   readonly clock: FakeClock;
   readonly done: number[];
   readonly compactor: AutoCompactor;
@@ -14,7 +17,7 @@ function rig(mode: AutoCompaction): {
   const compactor = new AutoCompactor({
     mode,
     clock,
-    revision: () => Math.floor(clock.now() / 100),
+    revision: () => first + Math.floor(clock.now() / 100),
     compacted: () => done.at(-1) ?? 0,
     compact: (revision) => done.push(revision),
   });
@@ -28,6 +31,14 @@ test("history older than the time is removed, and no newer one", () => {
   clock.advance(1_001);
   // At 11 and at 12 seconds: the revisions of 1 and 2 seconds.
   expect(done).toEqual([10, 20]);
+});
+
+test("the history from before the start is removed as soon as the time has passed", () => {
+  const { clock, done } = rig({ mode: "periodic", everyMs: 10_000 }, 500);
+  clock.advance(9_999);
+  expect(done).toEqual([]);
+  clock.advance(1);
+  expect(done).toEqual([500]);
 });
 
 test("the configured number of revisions stays", () => {

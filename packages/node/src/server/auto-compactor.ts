@@ -27,18 +27,19 @@ export class AutoCompactor {
     this.#options = options;
     const { mode } = options;
     this.#everyMs = mode.mode === "periodic" ? mode.everyMs / PARTS : REVISION_LOOK_MS;
-    this.#cancel = this.#lookLater();
+    // The time counts from the start, as with etcd.
+    this.#cancel = this.#lookAfter(mode.mode === "periodic" ? 0 : this.#everyMs);
   }
 
   stop(): void {
     this.#cancel();
   }
 
-  #lookLater(): () => void {
+  #lookAfter(ms: number): () => void {
     const { clock } = this.#options;
-    return clock.alarm(clock.now() + this.#everyMs, () => {
+    return clock.alarm(clock.now() + ms, () => {
       this.#look();
-      this.#cancel = this.#lookLater();
+      this.#cancel = this.#lookAfter(this.#everyMs);
     });
   }
 
