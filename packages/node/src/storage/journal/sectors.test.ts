@@ -163,3 +163,16 @@ test("sectors are the same in memory that was used before, and if that is too sm
     }),
   );
 });
+
+test.each([2 ** 32 - 2, 2 ** 32 - 1, 2 ** 32, 2 ** 32 + 1, 2 ** 33 - 3, 2 ** 40])(
+  "journal %i is read whole, in a file with the rest of an earlier one",
+  (number) => {
+    const file = blankSectors(SECTORS);
+    append(file, number - 2, [Buffer.alloc(2000, 1)]);
+    expect(readJournal(file, number)).toEqual({ entries: [], isTouched: false });
+    const entries = [Buffer.alloc(600, 2), Buffer.alloc(1, 3)];
+    append(file, number, entries);
+    expect(readJournal(file, number)).toEqual({ entries, isTouched: true });
+    expect(() => readJournal(file, number + 1)).toThrow(JournalFault);
+  },
+);

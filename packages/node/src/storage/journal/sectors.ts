@@ -8,7 +8,7 @@
  *
  * A sector consists of the CRC-32 of the rest, the journal's number, the sector's place in the file, the entry's number in the
  * journal, the sector's number in the entry, the entry's number of sectors, and the length of the data, in four bytes each;
- * then the data. All numbers are little-endian.
+ * then the data. All numbers are little-endian. A journal's number that does not fit begins at 1 again: see `shortNumber`.
  */
 
 import { crc32 } from "node:zlib";
@@ -29,11 +29,11 @@ export function sealEntry(number: number, place: number, entry: number, held: Bu
   const sectors = room !== undefined && bytes <= room.length ? room.subarray(0, bytes) : Buffer.allocUnsafe(bytes);
   // Only the last sector has unused bytes, which must not keep what was in this memory.
   sectors.fill(0, bytes - SECTOR_BYTES);
-  const view = viewOf(sectors);
+  const [view, short] = [viewOf(sectors), shortNumber(number)];
   for (let index = 0; index < count; index++) {
     const at = index * SECTOR_BYTES;
     const used = held.copy(sectors, at + HEADER_BYTES, index * HELD_BYTES, (index + 1) * HELD_BYTES);
-    seal(sectors, view, at, { number, place: place + index, entry, index, count, used });
+    seal(sectors, view, at, { number: short, place: place + index, entry, index, count, used });
   }
   return sectors;
 }
@@ -56,6 +56,11 @@ type Header = {
   readonly count: number;
   readonly used: number;
 };
+
+/** A journal's number as a sector has it. It stays even or odd, and only a blank sector has 0. */
+function shortNumber(number: number): number {
+  return number === 0 ? 0 : ((number - 1) % (2 ** 32 - 2)) + 1;
+}
 
 /** Writes the header of the sector at `at`. */
 function seal(sectors: Buffer, view: DataView, at: number, { number, place, entry, index, count, used }: Header): void {
@@ -100,17 +105,17 @@ export type JournalContents = {
  * @throws JournalFault if written data are damaged or missing
  */
 export function readJournal(blocks: Iterable<Buffer>, number: number): JournalContents {
-  const file = usedPart(blocks, number);
+  const [file, short] = [usedPart(blocks, number), shortNumber(number)];
   const sectors = { view: viewOf(file), count: file.length / SECTOR_BYTES };
   const entries: Buffer[] = [];
   let place = 0;
-  while (place < sectors.count && numberOf(sectors, place) === number) {
+  while (place < sectors.count && numberOf(sectors, place) === short) {
     const count = countOf(sectors, place);
-    if (!isWhole(sectors, place, { number, entry: entries.length + 1, count })) break;
+    if (!isWhole(sectors, place, { number: short, entry: entries.length + 1, count })) break;
     entries.push(heldBy(file, sectors, place, count));
     place += count;
   }
-  demandNoneAfter(sectors, number, place, entries.length + 1);
+  demandNoneAfter(sectors, short, place, entries.length + 1);
   return { entries, isTouched: sectors.count > 0 };
 }
 
@@ -153,7 +158,7 @@ function usedPart(blocks: Iterable<Buffer>, number: number): Buffer {
  * number of bytes up to the end of that journal's last sector in the block.
  */
 function checkBlock(block: Buffer, first: number, number: number): number {
-  const view = viewOf(block);
+  const [view, short] = [viewOf(block), shortNumber(number)];
   // Each of these is a call, until V8 has compiled this loop.
   const { buffer, byteOffset, length } = block;
   let used = 0;
@@ -166,7 +171,7 @@ function checkBlock(block: Buffer, first: number, number: number): number {
     if (found !== place) throw new JournalFault(`has sector ${found} instead of sector ${place}`);
     const journal = view.getUint32(at + 4, true);
     if (!mayHold(journal, number)) throw new JournalFault(otherJournal(place, journal, number));
-    if (journal === number) used = at + SECTOR_BYTES;
+    if (journal === short) used = at + SECTOR_BYTES;
   }
   return used;
 }
