@@ -34,6 +34,8 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 test.each([
   ["kept", 7, 7],
+  ["kept if one message can bring a new member there", 2 ** 20 - 1, 2 ** 20 - 1],
+  ["not kept if that would take many", 200_000_000, 1],
   ["not kept if new members could not catch up with it", 3 * 2 ** 32 + 7, 1],
 ])("the last term is %s", async (_what, term, restored) => {
   const store = after({ type: "lessor", term }, put("a", "1"));

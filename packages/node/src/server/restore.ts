@@ -117,10 +117,10 @@ async function write<S extends Signature>(
 }
 
 /**
- * From here on, terms come from protocols that count changes of members in the upper digits. A new member of another protocol
- * would need thousands of steps to get there.
+ * A message raises a new member's term by this much at most, so it could need minutes for a higher one. These come from protocols that
+ * count rounds, or changes of members in the upper digits.
  */
-const TERM_MAX = 2 ** 32;
+const TERM_MAX = 2 ** 20;
 
 /** The data with other members. No leader of the previous cluster is left, so terms can begin again. */
 function forNewCluster(store: StoreState, members: readonly Member[]): StoreState {
