@@ -25,7 +25,7 @@ export function systemOf(subject: Cluster | Model, seed = 0, noticesMissingField
   }
 }
 
-/** @throws TypeError if this is no state space, or if a misspelt name has left one of its properties or actions undefined */
+/** @throws TypeError if this is not a cluster or a model, or if one of its properties or actions is undefined */
 export function checkSubject(subject: Cluster | Model): void {
   const kind: unknown = Object(subject).kind;
   if (kind === "spec") throw new TypeError("this is a spec(...): pass what its build({}) returns");

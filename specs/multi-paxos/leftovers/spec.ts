@@ -37,7 +37,7 @@ const replaced: Steps = [
   { lose: "all" },
 ];
 
-/** n1 hears of n2, and the cluster comes to rest. */
+/** n1 gets a heartbeat from n2, and all messages arrive. */
 const returned: Steps = [{ node: "n2", timeout: "heartbeat" }, { deliver: "all" }];
 
 export default spec({

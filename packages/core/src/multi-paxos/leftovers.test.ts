@@ -20,6 +20,12 @@ describe("an acceptor", () => {
     expect(answers(config, old, 1, 1)).toEqual([[b, message(2, end(2, 1))], reply(1)]);
   });
 
+  test("lets that wait for its disk, since the leader relies on the chosen slots that it names", () => {
+    const heartbeat = from(b, 2, { type: "heartbeat", chosen: 0, round: 1 });
+    const { effects } = after(config, started(config, disk(2, old)), heartbeat);
+    expect(effects).toContainEqual({ type: "send", to: b, message: message(2, end(2)), after: "durable" });
+  });
+
   test("does not if it knows the slot as chosen, or the leader does, or has proposed for it", () => {
     expect(answers(config, old, 2, 0)).toEqual([reply(2)]);
     expect(answers(config, old, 0, 2)).toEqual([reply(0)]);
@@ -52,6 +58,8 @@ describe("a leader", () => {
     expect(lastIndex(filled.state.durable.log)).toBe(4);
     const later = after(config, filled, from(b, 1, { type: "accepted", after: 0, last: 4 }), from(c, 1, end(6)));
     expect(lastIndex(later.state.durable.log)).toBe(6);
+    // What is chosen is written with the next proposals.
+    expect(later.state.durable.chosen).toBe(4);
   });
 
   test("fills them before it asks their acceptor to take over", () => {
