@@ -13,7 +13,8 @@ export type LimitKinds<Limits> = { readonly [Name in keyof Limits]-?: "number" |
 export function givenLimits<Limits extends object>(call: string, limits: Limits, kinds: LimitKinds<Limits>): Limits {
   const known = Object.keys(kinds);
   for (const name of Object.keys(limits).filter((other) => !known.includes(other))) {
-    process.emitWarning(`${call} ignores ${name}, which is not one of its limits.${didYouMean(name, known)}`);
+    const advice = didYouMean(name, known) || ` There are ${known.join(", ")}.`;
+    process.emitWarning(`${call} ignores ${name}, which is not one of its limits.${advice}`);
   }
   const fields = known.flatMap((name): (readonly [string, unknown])[] => {
     const value = limits[name as keyof Limits];

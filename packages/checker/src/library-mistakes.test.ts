@@ -70,10 +70,11 @@ test.each([
 test("an unknown limit gets a warning", async () => {
   const warned = warnings();
   await run(counter(3), { stateMax: 1 } as never);
-  await simulate(counter(3), { runMax: 1 } as never);
+  await simulate(counter(3), { runMax: 1, length: 1 } as never);
   expect(warned()).toEqual([
     "run(...) ignores stateMax, which is not one of its limits. Did you mean statesMax?",
     "simulate(...) ignores runMax, which is not one of its limits. Did you mean runsMax?",
+    "simulate(...) ignores length, which is not one of its limits. There are seed, runsMax, millisecondsMax, stepsMax.",
   ]);
 });
 
