@@ -135,6 +135,12 @@ test.each<[Claim, string]>([
   expect(failureOf(await run(counters({ always: { it: forAll(NAMES, claim) } }))).message).toContain(message);
 });
 
+test("an async claim does not hold inside another predicate", async () => {
+  const inner = forAll(NAMES, (() => Promise.resolve(false)) as never);
+  const result = await run(counters({ always: { it: forAll([1], (s: State) => inner(s)) } }));
+  expect(failureOf(result).message).toContain("it returned a promise, and can't be async");
+});
+
 test("wrong arguments are refused", () => {
   expect(() => forAll(new Set(NAMES) as never, () => true)).toThrow("first argument of forAll(...) should be a list");
   expect(() => forAll(NAMES, undefined as never)).toThrow("second argument of forAll(...)");

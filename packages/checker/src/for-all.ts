@@ -1,4 +1,5 @@
 import { func } from "./options.ts";
+import { givenAtOnce } from "./values/purity.ts";
 
 type Holds<State> = (state: State) => boolean;
 
@@ -17,7 +18,9 @@ export function forAll<const Item, State>(
   if (!Array.isArray(items)) throw new TypeError("the first argument of forAll(...) should be a list of items");
   func(holds, "the second argument of forAll(...)");
   const claims = Array.from<Item, Holds<State>>(items, (item) => (state) => holds(state, item));
-  return Object.assign((state: State): boolean => claims.every((claim) => claim(state)), { [CLAIMS]: claims });
+  // Inside another predicate, the search does not see what each claim returns. A promise would count as true.
+  const holdsForAll: Holds<State> = (state) => claims.every((claim) => givenAtOnce(claim(state)));
+  return Object.assign(holdsForAll, { [CLAIMS]: claims });
 }
 
 /** The claims of a predicate that `forAll` has made, one for each item; null for any other predicate. */

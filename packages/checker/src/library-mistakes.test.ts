@@ -67,6 +67,17 @@ test.each([
   expect(warned()).toEqual(sentences);
 });
 
+test.each([{ runsMax: -1 }, { runsMax: 0 }, { stepsMax: -1, runsMax: 1 }])(
+  "%o allows no step, and gets a warning",
+  async (limits) => {
+    const warned = warnings();
+    expect((await simulate(counter(3), limits)).steps).toBe(0);
+    expect(warned()).toEqual([
+      `simulate(...) takes no step with ${Object.entries(limits)[0]?.join(" ")}. For no limit, give Infinity.`,
+    ]);
+  },
+);
+
 test("an unknown limit gets a warning", async () => {
   const warned = warnings();
   await run(counter(3), { stateMax: 1 } as never);

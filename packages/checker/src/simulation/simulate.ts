@@ -93,7 +93,14 @@ export async function simulate(
   onProgress: (progress: SimulationProgress) => void = () => {},
   signal?: AbortSignal,
 ): Promise<SimulationResult> {
-  return simulateWith(watchdogFor(), subject, givenLimits("simulate(...)", limits, LIMITS), onProgress, signal);
+  const given = givenLimits("simulate(...)", limits, LIMITS);
+  for (const name of ["runsMax", "stepsMax"] as const) {
+    const limit = given[name] ?? Number.POSITIVE_INFINITY;
+    // Elsewhere such a number often means no limit.
+    if (limit <= 0)
+      process.emitWarning(`simulate(...) takes no step with ${name} ${limit}. For no limit, give Infinity.`);
+  }
+  return simulateWith(watchdogFor(), subject, given, onProgress, signal);
 }
 
 /** As `simulate`. Once the subject is set up, its functions are called under `watchdog`, unless they have returned before. */
