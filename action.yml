@@ -4,7 +4,7 @@ branding: { icon: check-circle, color: green }
 
 inputs:
   arguments:
-    description: Arguments of quorate-check, such as "run my-spec --time-limit 10m". Without any, it runs the gate.
+    description: Arguments of quorate-check, such as "run my-spec --time-limit 10m". Quotes keep words together. Without any, it runs the gate.
     default: ""
   working-directory:
     description: The folder of the project. Its dependencies are installed if they are not.
@@ -25,10 +25,16 @@ runs:
       env:
         ARGUMENTS: ${{ inputs.arguments }}
         JUNIT: ${{ inputs.junit }}
+        # Arguments may be on several lines, and in quotes. Backslashes stay, since patterns have them.
+        SPLIT: |
+          for (const [word] of process.env.ARGUMENTS.matchAll(/(?:"[^"]*"|'[^']*'|\S)+/g)) {
+            process.stdout.write(word.replaceAll(/"([^"]*)"|'([^']*)'/g, "$1$2") + "\0");
+          }
       run: |
         # In a monorepo, packages may be installed in a folder above.
         if ! npx --no-install quorate-check --help > /dev/null 2>&1; then npm ci; fi
-        read -r -a words <<< "$ARGUMENTS"
+        words=()
+        while IFS= read -r -d '' word; do words+=("$word"); done < <(node --eval "$SPLIT")
         npx --no-install quorate-check "${words[@]}" --junit "$JUNIT"
 
     - name: Keep the counterexamples

@@ -14,18 +14,33 @@ const folder = mkdtempSync(join(tmpdir(), "quorate-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 /** The step's script with the inputs' defaults, except `inputs`. */
-function check(inputs: Readonly<Record<string, string>>) {
+function check(inputs: Readonly<Record<string, string>>, more: NodeJS.ProcessEnv = {}) {
   const [step] = action.runs.steps;
   const valueOf = (text: string): string =>
     text.replace(/\$\{\{ inputs\.([\w-]+) \}\}/g, (_, name: string) => inputs[name] ?? action.inputs[name].default);
   const environment = Object.fromEntries(Object.entries<string>(step.env).map(([name, text]) => [name, valueOf(text)]));
-  const options = { cwd: join(folder, valueOf(step["working-directory"])), env: { ...process.env, ...environment } };
-  return new Promise((resolve) => {
+  const options = {
+    cwd: join(folder, valueOf(step["working-directory"])),
+    env: { ...process.env, ...environment, ...more },
+  };
+  return new Promise<{ code: unknown; stdout: string; stderr: string }>((resolve) => {
     execFile("bash", ["--noprofile", "--norc", "-eo", "pipefail", "-c", step.run], options, (error, stdout, stderr) =>
       resolve({ code: error?.code ?? 0, stdout, stderr }),
     );
   });
 }
+
+test.each([
+  ["", []],
+  ["run lease\n  lock\n", ["run", "lease", "lock"]],
+  [`--grep 'lock|mutant 2' --grep="it's" ''`, ["--grep", "lock|mutant 2", "--grep=it's", ""]],
+  ["--grep ^a\\.* --grep '\\d$' $HOME it's", ["--grep", "^a\\.*", "--grep", "\\d$", "$HOME", "it's"]],
+])("the arguments %j reach the command", async (text, words) => {
+  mkdirSync(join(folder, "echo"), { recursive: true });
+  writeFileSync(join(folder, "echo/npx"), `#!/bin/sh\nprintf '%s\\n' "$@"`, { mode: 0o755 });
+  const { stdout } = await check({ arguments: text }, { PATH: `${join(folder, "echo")}:${process.env["PATH"]}` });
+  expect(stdout.split("\n")).toEqual(["--no-install", "quorate-check", ...words, "--junit", "quorate-check.xml", ""]);
+});
 
 test("the Action runs the gate of a project, or any command", async () => {
   mkdirSync(join(folder, "node_modules/.bin"), { recursive: true });
