@@ -93,4 +93,9 @@ function textOf(file) {
   }
 }
 
-module.exports = { CACHE, currentModules, hashOf, readRecord, ROOT };
+/** The file in TypeScript that one in JavaScript would be compiled from. Any other file is its own source. */
+function sourceOf(file) {
+  return file.replace(/(?<=\.[cm]?)js(?=x?$)/, "ts");
+}
+
+module.exports = { CACHE, currentModules, hashOf, readRecord, ROOT, sourceOf };

@@ -1,9 +1,10 @@
 // Puts sources and all that they import together with esbuild, so that they behave as they would in Node.
 // `bundle.d.mts` describes the functions.
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, realpathSync, writeFileSync } from "node:fs";
 import { dirname, join, posix, relative, sep } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
+import { sourceOf } from "./build-record.cjs";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
 
@@ -118,6 +119,11 @@ const asInNode = (texts, placeOf, edit) => ({
     bundler.onResolve({ filter: /^[^./#]/ }, ({ kind, path }) =>
       kind === "dynamic-import" && !path.startsWith("@quorate/") ? { path, external: true } : undefined,
     );
+    // In TypeScript, `./a.js` means `./a.ts`, even if a compiled file lies beside it.
+    bundler.onResolve({ filter: /^\..*\.[cm]?jsx?$/ }, ({ path, importer, resolveDir }) => {
+      const source = sourceOf(join(resolveDir, path));
+      return /\.[cm]?tsx?$/.test(importer) && existsSync(source) ? { path: realpathSync(source) } : undefined;
+    });
     bundler.onLoad({ filter: PLACED }, ({ path }) => {
       const source = readFileSync(path, "utf8");
       texts.set(relative(ROOT, path), source);

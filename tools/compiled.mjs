@@ -17,7 +17,7 @@ const {
 } = require("node:fs");
 const { dirname, join } = require("node:path");
 const { fileURLToPath, pathToFileURL } = require("node:url");
-const { CACHE, currentModules, hashOf, readRecord, ROOT } = require("./build-record.cjs");
+const { CACHE, currentModules, hashOf, readRecord, ROOT, sourceOf } = require("./build-record.cjs");
 
 /** The files that decide what a build looks like. */
 const TOOLS = ["tools/compiled.mjs", "tools/build-record.cjs", "tools/bundle.mjs", "tools/plain-fields.mjs"];
@@ -112,15 +112,21 @@ async function build(folder, sources, previous, bundler) {
 
 const urlOf = (file) => pathToFileURL(join(ROOT, file)).href;
 
-/** The files on which a build depends. npm's own record stands for all installed packages, which are far more files. */
+/**
+ * The files on which a build depends, also those that would change it if they existed. npm's own record stands for all packages in the
+ * root, which are far more files.
+ */
 function filesOf(inputs) {
-  const sources = inputs.filter((file) => !file.includes("node_modules/"));
+  const sources = inputs.filter((file) => !file.startsWith("node_modules/"));
   const folders = new Set(sources.flatMap(foldersAbove));
   // The manifests decide which files the names of packages mean.
-  const manifests = [...folders]
-    .map((folder) => join(folder, "package.json"))
-    .filter((file) => existsSync(join(ROOT, file)));
-  return [...sources, ...manifests, "node_modules/.package-lock.json", ...TOOLS];
+  const manifests = [...folders].map((folder) => join(folder, "package.json"));
+  return [
+    ...new Set([...sources, ...sources.map(sourceOf)]),
+    ...manifests,
+    "node_modules/.package-lock.json",
+    ...TOOLS,
+  ];
 }
 
 function foldersAbove(file) {

@@ -100,6 +100,27 @@ test("a change is noticed by its file's times, when it is no longer new", async 
   expect(clone.start()).toMatchObject(clone.expected("two"));
 });
 
+test("a source counts in place of its compiled file, also if it is newer than the build", () => {
+  const clone = new Clone("one");
+  clone.write("main.ts", `import { word } from "./other.js"; console.log(word, import.meta.url);`);
+  clone.write("other.js", `export const word = "compiled";`);
+  expect(clone.start()).toMatchObject(clone.expected("compiled"));
+  clone.write("other.ts", `export const word = "source";`);
+
+  expect(clone.start()).toMatchObject(clone.expected("source"));
+});
+
+test("a change counts in a package that a folder has installed for itself", () => {
+  const clone = new Clone("one");
+  mkdirSync(join(clone.root, "own/node_modules/words"), { recursive: true });
+  clone.write("word.ts", `export { word } from "./own/word.ts";`);
+  clone.write("own/word.ts", `export { word } from "words";`);
+  for (const word of ["one", "two"]) {
+    clone.write("own/node_modules/words/index.js", `export const word = () => "${word}";`);
+    expect(clone.start()).toMatchObject(clone.expected(word));
+  }
+});
+
 test("an error's stack shows the lines of the sources", () => {
   const clone = new Clone("one");
   clone.useModules();
