@@ -13,13 +13,14 @@ test("--grep does the models and mutants that match any pattern, and does not ca
   const all = namesIn(whole);
   const [model, mutant] = [all[0], all.find((name) => name?.startsWith("mutant "))];
   const [first, second] = [new RegExp(`^${model}$`).source, new RegExp(`^${mutant}$`).source];
-  const words = ["--grep", first, "--grep", second, "--junit", "some.xml"];
+  const words = ["--grep", first, "--grep", second, "--grep", "lokcs", "--junit", "some.xml"];
   const some = await workplace.checkIn(".", words, { GITHUB_ACTIONS: "true", GITHUB_STEP_SUMMARY: "some.md" });
   expect(workplace.read("some.xml")).toContain(`<property name="grep" value="${second}"/>`);
   expect(workplace.read("some.md")).toContain(`matches of --grep ${first} or ${second}`);
   expect(namesIn(some)).toEqual([model, mutant]);
   expect(some.stdout).toContain("The selection holds: 2 of 2");
   expect(some.stdout).toContain(`--grep left out ${all.length - 2} of the gate's ${all.length}.`);
+  expect(some.stderr.match(/warning: --grep \S+/g)).toEqual(["warning: --grep lokcs"]);
   expect(some.code).toBe(EXIT.ok);
   expect(whole.stdout).not.toContain("--grep");
 });

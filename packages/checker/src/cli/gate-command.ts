@@ -69,6 +69,10 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
   if (all.length + unloadable.length === 0) throw new UserError(EXIT.load, `No spec below ${folder} has a gate model.`);
   const jobs = all.filter((job) => options.grep?.some((pattern) => pattern.test(jobTitle(job))) ?? true);
   if (jobs.length + unloadable.length === 0) throw noMatch(all);
+  for (const pattern of options.grep ?? []) {
+    if (jobs.some((job) => pattern.test(jobTitle(job)))) continue;
+    plain.note(`quorate-check: warning: --grep ${pattern.source} matches no model or mutant of the gate.`);
+  }
 
   const faults = unloadable.map(({ files: { name, specFile }, error }): Work => {
     return { title: name, cost: 0, spec: name, file: specFile, loadError: error.message };
