@@ -29,6 +29,10 @@ export function loadedPackageFiles(importers: readonly string[]): Promise<readon
   return withImports([...reached], (file) => isSource(file) && isInstalled(file));
 }
 
+export function loadedAddons(): readonly string[] {
+  return loads().flatMap(([file]) => (isSource(file) || !existsSync(file) ? [] : [file]));
+}
+
 /** Each loaded file with a file that has loaded it. */
 function loads(): readonly (readonly [file: string, importer: string | null])[] {
   const required = Object.entries(cache).filter(([name]) => !PRELOADED.has(name));

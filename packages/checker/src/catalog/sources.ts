@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { dirname, resolve, sep } from "node:path";
+import { basename, dirname, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { errorText } from "@quorate/core/words";
 import type { Plugin } from "esbuild";
@@ -10,7 +10,7 @@ import { EXIT, UserError } from "../exit.ts";
 import { FINDING } from "../mutants/compile.ts";
 import { hashesOf } from "./file-hashes.ts";
 import type { FileHashes } from "./file-hashes.ts";
-import { loadedFiles, loadedPackageFiles } from "./loaded-files.ts";
+import { loadedAddons, loadedFiles, loadedPackageFiles } from "./loaded-files.ts";
 import { AS_IN_NODE } from "./resolving.ts";
 import { isInstalled } from "./shipped.ts";
 
@@ -44,6 +44,13 @@ export async function hashOfSources(
   return (await readSources(files, purpose, engine)).hash;
 }
 
+/** A hash of the native addons that specs have loaded. These differ from machine to machine, so they are not among the sources. */
+export function hashOfAddons(): string {
+  const hash = createHash("sha256");
+  for (const file of loadedAddons().toSorted()) hash.update(readFileSync(file));
+  return hash.digest("hex");
+}
+
 export interface Sources {
   readonly hash: string;
   /** Without those of installed packages. */
@@ -72,6 +79,9 @@ export async function readSources(
       metafile: true,
       // The names of files would stay in comments and in the names of modules.
       minify: true,
+      // A spec may read the name of a class, and a module that esbuild does not find may use what no other one does.
+      keepNames: true,
+      treeShaking: false,
       legalComments: "none",
     });
     const inputs = Object.values(bundle.metafile.outputs).flatMap((output) => Object.entries(output.inputs));
@@ -79,7 +89,8 @@ export async function readSources(
     // esbuild does not follow computed names, and drops imports that a package declares to be without effect.
     const loaded = await loadedFiles();
     const others = [...loaded, ...(await loadedPackageFiles(loaded))].filter((file) => !bundled.has(file));
-    const texts = [bundle.outputFiles[0]?.text ?? "", ...(await Promise.all(others.map(codeIn))).sort()];
+    const codes = await Promise.all(others.map(async (file) => `${basename(file)}\0${await codeIn(file)}`));
+    const texts = [bundle.outputFiles[0]?.text ?? "", ...codes.sort()];
     const own = [...Object.keys(bundle.metafile.inputs), ...others].filter((file) => !isInstalled(resolve(file)));
     return { hash: createHash("sha256").update(texts.join("\0")).digest("hex"), files: hashesOf(own) };
   } catch (error) {

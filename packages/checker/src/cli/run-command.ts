@@ -8,7 +8,7 @@ import type { Selection, SpecFiles } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
 import { cellSettings, gateSettings, modelSetting, readAssignments, setting } from "../catalog/settings.ts";
 import type { Setting } from "../catalog/settings.ts";
-import { hashOfSources } from "../catalog/sources.ts";
+import { hashOfAddons, hashOfSources } from "../catalog/sources.ts";
 import type { CheckpointPlace } from "../checkpoint/checkpoints.ts";
 import type { DiskPlace } from "../disk/disk-search.ts";
 import { removeLeftovers } from "../disk/search-folders.ts";
@@ -297,7 +297,7 @@ async function checkpointOf(
 ): Promise<CheckpointPlace | null> {
   if (checkpoint === undefined) return null;
   const sources = await hashOfSources([files.specFile], "the checkpoint");
-  const identity = { sources, parameters: JSON.stringify(parameters), seed: String(seed) };
+  const identity = { sources, addons: hashOfAddons(), parameters: JSON.stringify(parameters), seed: String(seed) };
   return { file: checkpoint, identity };
 }
 

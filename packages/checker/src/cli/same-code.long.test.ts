@@ -157,6 +157,47 @@ test.for(PACKAGES)("a change counts in a package that is loaded $way", async ({ 
   expect(await at.check("merge", "1.json", "2.json")).toMatchObject(refused);
 });
 
+/** Each gives the head of a spec, its files, and the files that make it wrong. */
+const SUBTLE: readonly (readonly [what: string, head: string, before: Files, after: Files])[] = [
+  [
+    "a function that only a module with a computed name uses",
+    `import { a } from "../../p.ts"; globalThis.a = a; const { bad } = await import(new URL("../../q.ts", import.meta.url).href);`,
+    {
+      "p.ts": "export const a = () => 0, b = () => 99;",
+      "q.ts": `import { b } from "./p.ts"; export const bad = b();`,
+    },
+    { "p.ts": "export const a = () => 0, b = () => 2;" },
+  ],
+  [
+    "the name of a class",
+    `import { it } from "../../p.ts"; const bad = it.constructor.name === "Good" ? 99 : 2;`,
+    { "p.ts": "class Good {} export const it = new Good();" },
+    { "p.ts": "class Evil {} export const it = new Evil();" },
+  ],
+  [
+    "which of two files has which code",
+    `${REQUIRE} const bad = require("../../p.cjs"); require("../../q.cjs");`,
+    { "p.cjs": "module.exports = 99;", "q.cjs": "module.exports = 2;" },
+    { "p.cjs": "module.exports = 2;", "q.cjs": "module.exports = 99;" },
+  ],
+  [
+    "a native addon",
+    `${REQUIRE} require.extensions[".node"] = (module, file) => { module.exports = Number(require("fs").readFileSync(file)); };
+     const bad = require("../../p.node");`,
+    { "p.node": "99" },
+    { "p.node": "2" },
+  ],
+];
+
+test.for(SUBTLE)("a checkpoint notices a change of %s", async ([, head, before, after]) => {
+  const { at, check } = project({ ...before, "own/a/spec.ts": specWith(head) });
+  expect(await check("run a --checkpoint saved --max-depth 5")).toMatchObject({ code: EXIT.incomplete });
+  for (const [name, text] of Object.entries(after)) at.write(name, text);
+
+  const refused = { code: EXIT.load, stderr: expect.stringContaining("differs in its") };
+  expect(await check("run a --checkpoint saved")).toMatchObject(refused);
+});
+
 test.for([
   ["a module", `import { c } from "../../c.ts";`],
   ["a module in the older format", `import c from "../../c.cjs";`],
