@@ -25,6 +25,7 @@ import type { Progress, PropertyResult, RunResult } from "../run.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
 import { fromItf } from "../trace/itf.ts";
 import type { TraceOrigin } from "../trace/itf.ts";
+import { unjudgedEndText } from "../trace/later-end.ts";
 import { replayInTime } from "../trace/timed-replay.ts";
 import type { Trace } from "../trace/trace.ts";
 import { openConsole } from "../report/console.ts";
@@ -76,9 +77,7 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
     for (const line of pictureLines(files)) console.report(line);
   }
   const whose = `${origin.spec}${origin.mutant === undefined ? "" : ` with mutant ${origin.mutant}`}`;
-  const { length } = result.trace;
-  const place =
-    length < trace.length ? `after ${length} of the ${trace.length} saved states` : "at the end of this trace";
+  const place = placeIn(result.trace.length, trace.length);
   switch (result.verdict) {
     case "violated":
       if (result.misfit !== undefined) console.report(`${misfitText(result.misfit)}\n`);
@@ -94,7 +93,11 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
         console.report(`No fair run in the states of this trace breaks ${origin.property} of ${whose} today.`);
         return await searchAgain(console, spec, parameters, origin, trace.length, options);
       }
-      console.report(console.colors.green(`${origin.property} of ${whose} holds at the end of this trace today.`));
+      console.report(
+        result.isEndUnjudged === true
+          ? console.colors.yellow(`Not judged: ${unjudgedEndText(origin.property)}`)
+          : console.colors.green(`${origin.property} of ${whose} holds at the end of this trace today.`),
+      );
       return EXIT.ok;
     case "diverged":
       console.report(console.colors.yellow(`This trace no longer fits ${whose}: ${result.reason}`));
@@ -102,6 +105,13 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
         ? await searchAgain(console, spec, parameters, origin, trace.length, options)
         : EXIT.expectation;
   }
+}
+
+function placeIn(states: number, saved: number): string {
+  if (states === saved) return "at the end of this trace";
+  return states < saved
+    ? `after ${states} of the ${saved} saved states`
+    : `in state ${states}, since the run now goes on after the saved ones`;
 }
 
 /**
@@ -177,9 +187,14 @@ function readTrace(file: string): ReturnType<typeof fromItf> {
 }
 
 function filesOf({ spec }: TraceOrigin, specs: string | undefined): SpecFiles {
-  const [selection] = selectIn(specs, spec);
-  if (selection === undefined) throw new UserError(EXIT.load, `The spec ${spec} was not found.`);
-  return selection.files;
+  const found = selectIn(specs, spec).map(({ files }) => files);
+  const [first] = found;
+  if (first !== undefined && found.length === 1) return first;
+  const names = found.map(({ name }) => name).join(", ");
+  throw new UserError(
+    EXIT.load,
+    `${spec} is now a folder of several specs (${names}). In the trace's file, change "spec" to the one that is meant.`,
+  );
 }
 
 /** The spec of a trace, with the trace's mutant applied if it names one. */

@@ -87,6 +87,30 @@ test.each<readonly [string, Changes, number, string]>([
   if (excluded > 0) expect((await run(constrained)).verdict === "violated").toBe(verdict === "violated");
 });
 
+test.each<readonly [string, number, (n: number) => boolean, object, number]>([
+  ["ends as badly", 5, () => false, { verdict: "violated" }, 6],
+  ["ends well", 5, (n) => n === 5, { verdict: "holds" }, 4],
+  ["is cut by the constraint", 8, () => false, { verdict: "holds" }, 4],
+  ["is too long to follow", 20_000, () => false, { verdict: "holds", isEndUnjudged: true }, 4],
+])("quiescent: a run that now goes on, and %s", async (_, last, isDone, result, states) => {
+  const { options, ...rest } = counter({ last, bound: Infinity });
+  const longer: Model = {
+    ...rest,
+    options: {
+      ...options,
+      constraint: ({ n }) => last !== 8 || n !== 8,
+      quiescent: { done: ({ n }) => isDone(Number(n)) },
+    },
+  };
+  const { trace, ...found } = replay(systemOf(longer), (await violationOf({})).trace, {
+    property: "done",
+    kind: "quiescent",
+  });
+  expect([found, trace.length]).toEqual([result, states]);
+  if (found.verdict === "violated")
+    expect((await run(longer)).properties).toContainEqual(expect.objectContaining({ trace }));
+});
+
 const small = { bound: 2 };
 const short = { by: 2, stride: 2 };
 

@@ -8,12 +8,14 @@ import type { InTime } from "../liveness/replay.ts";
 import { isAboutRuns } from "../properties.ts";
 import type { Misfit } from "../refinement/abstract-model.ts";
 import { encode } from "../values/encode.ts";
+import { laterEnd } from "./later-end.ts";
 import { actionText } from "./text.ts";
 import { enter, successorsOf } from "./trace.ts";
 import type { Successor, Trace, TraceStep } from "./trace.ts";
 
 export type ReplayResult =
-  | { readonly verdict: "holds"; readonly trace: Trace }
+  /** `isEndUnjudged`: the run of a `quiescent` property now goes on, through too many states. */
+  | { readonly verdict: "holds"; readonly trace: Trace; readonly isEndUnjudged?: true }
   /** `misfit`: for a refinement, the last step as the abstract model sees it. */
   | { readonly verdict: "violated"; readonly trace: Trace; readonly misfit?: Misfit }
   /** The system can't follow the trace: an action is impossible or leads elsewhere, or the property does not exist or says nothing. */
@@ -21,7 +23,10 @@ export type ReplayResult =
 
 type Claim = { readonly property: string; readonly kind: string };
 
-/** Follows `trace` through `system`, and checks whether `property` still breaks. The trace of a violation ends where it first does. */
+/**
+ * Follows `trace` through `system`, and checks whether `property` still breaks. The trace of a violation ends where it first does,
+ * which for a `quiescent` property may be after further steps.
+ */
 export function replay(system: System, trace: Trace, property: Claim, inTime: InTime = (work) => work()): ReplayResult {
   if (!isClaimed(system, property)) {
     return { verdict: "diverged", trace: [], reason: `there is no property ${property.property}.`, isClaimed: false };
@@ -87,7 +92,10 @@ function judgeEach(system: System, claim: Claim, states: readonly Successor[], t
     if (kind === "step" && isInitial) continue;
     if (breaks(system, claim)) return { verdict: "violated", trace: trace.slice(0, index + 1) };
   }
-  return { verdict: "holds", trace };
+  const last = states.at(-1);
+  const more = kind === "quiescent" && last !== undefined ? laterEnd(system, last, () => breaks(system, claim)) : null;
+  if (more === "too far") return { verdict: "holds", trace, isEndUnjudged: true };
+  return more === null ? { verdict: "holds", trace } : { verdict: "violated", trace: [...trace, ...more] };
 }
 
 /** Whether the system still has the property, by its name and kind. */

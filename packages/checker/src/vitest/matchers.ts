@@ -25,6 +25,7 @@ import { runSpec } from "../run-spec.ts";
 import type { ParameterValues, Spec } from "../spec.ts";
 import { systemOf } from "../subject.ts";
 import { pathsAlong } from "../trace/follow.ts";
+import { unjudgedEndText } from "../trace/later-end.ts";
 import { isClaimed, replay } from "../trace/replay.ts";
 import type { ReplayResult } from "../trace/replay.ts";
 import { traceText } from "../trace/text.ts";
@@ -156,6 +157,7 @@ export async function toSurvive(
     if (isFollowed) {
       const only = withOnly(spec, property).build(values);
       warn([...oddOptionsOf(only), ...prefixWarnings(only)]);
+      if (replays.some((result) => "isEndUnjudged" in result)) warn([unjudgedEndText(property)]);
       warnOfSomeStates(system.missingFields?.sentences() ?? [], system.timers());
       return { pass: true, message: () => `${property} holds after each of these steps.` };
     }

@@ -1,0 +1,51 @@
+/** A run that once ended with a broken `quiescent` property may now take further steps, and end as badly. */
+
+import { Quiescence } from "../engine/quiescence.ts";
+import type { System } from "../engine/system.ts";
+import { enter, successorsOf } from "./trace.ts";
+import type { Successor, Trace, TraceStep } from "./trace.ts";
+
+/** A replay should be quick, even if the model is far too large for a search. */
+const STATES_MAX = 10_000;
+
+export function unjudgedEndText(property: string): string {
+  return `the run now goes on, and ${property} was judged only in its next ${STATES_MAX.toLocaleString("en-US")} states.`;
+}
+
+type Reached = { readonly state: Successor; readonly before: Reached | null };
+
+/**
+ * The steps from `last` to the nearest quiescent state that `isBroken` accepts, which judges the system's current state. Null if there is
+ * none, or if runs still end in `last`.
+ */
+export function laterEnd(system: System, last: Successor, isBroken: () => boolean): Trace | "too far" | null {
+  enter(system, last);
+  if (new Quiescence(system).isHere()) return null;
+  const reached = new Map<string, Reached>([[keyOf(last), { state: last, before: null }]]);
+  // A map's loop also visits what is added during it.
+  for (const before of reached.values()) {
+    if (reached.size > STATES_MAX) return "too far";
+    enter(system, before.state);
+    for (const state of successorsOf(system, false)) {
+      Object.assign(system.to, { words: state.words, at: 0, length: state.length });
+      if (reached.has(keyOf(state)) || system.constraint?.test() === false) continue;
+      enter(system, state);
+      if (isBroken()) return stepsTo(system, { state, before });
+      reached.set(keyOf(state), { state, before });
+    }
+  }
+  return null;
+}
+
+function keyOf({ lo, hi }: Successor): string {
+  return `${lo} ${hi}`;
+}
+
+function stepsTo(system: System, end: Reached): Trace {
+  const steps: TraceStep[] = [];
+  for (let { state, before } = end; before !== null; { state, before } = before) {
+    enter(system, before.state);
+    steps.push({ action: system.describeAction(state.action, state.detail), state: system.describeState(state) });
+  }
+  return steps.reverse();
+}
