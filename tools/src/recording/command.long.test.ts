@@ -1,7 +1,7 @@
 /** The output and the exit codes of `quorate-check recording`. */
 
 import { spawn } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
@@ -132,4 +132,20 @@ test("the last sentence claims only what was checked", async () => {
   );
   expect(stopped.stdout).toMatch(/There are no errors, but no node has taken a step\.\n$/);
   expect([torn.code, stopped.code]).toEqual([0, 0]);
+});
+
+test("a last part that is missing gets a warning", async () => {
+  const cluster = new RecordedCluster({ rotateAt: 1500 });
+  clusters.push(cluster);
+  await cluster.startAll();
+  cluster.elect(n1);
+  cluster.settle();
+  await cluster.stopAll();
+  expect(await checkRecording(...cluster.files)).toMatchObject({ code: 0, stderr: "" });
+  const parts = readdirSync(cluster.folder).filter((name) => name.startsWith("n1.ndjson."));
+  for (const part of parts) renameSync(join(cluster.folder, part), join(cluster.folder, `${part}.gz`));
+
+  const { stderr } = await checkRecording(...cluster.files);
+
+  expect(stderr.match(/the part after \S+ is missing/g)).toEqual([`the part after ${cluster.file(n1)} is missing`]);
 });

@@ -5,7 +5,7 @@ import { findRecordingSpec } from "../catalog/recording-specs.ts";
 import { checkRecordings } from "../recording/check.ts";
 import type { RecordingResult } from "../recording/check.ts";
 import { RecordingError } from "../recording/deviation.ts";
-import { nodeFiles } from "../recording/files.ts";
+import { missingParts, nodeFiles } from "../recording/files.ts";
 import { count, openConsole } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
 import { printJson } from "../report/stdout.ts";
@@ -27,6 +27,7 @@ export async function recordingCommand(words: readonly string[], options: Record
   const console = openConsole(options.json === true);
   try {
     const nodes = nodeFiles(words);
+    for (const sentence of missingParts(nodes)) console.note(`quorate-check: warning: ${sentence}`);
     const protocol = nodes[0]?.files[0]?.header.protocol ?? "";
     const spec = await findRecordingSpec(options.specs ?? findRoot("."), protocol);
     const signal = interruption();

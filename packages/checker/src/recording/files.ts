@@ -83,6 +83,23 @@ const TAIL_BYTES = 4096;
 
 /** Whether the file ends with a record that the node stopped normally. */
 export function isClosed(path: string): boolean {
+  return endOf(path) === "closed";
+}
+
+/** A sentence for each file that should have a successor, and has none. A node that is killed between two files leaves the same. */
+export function missingParts(nodes: readonly NodeFiles[]): readonly string[] {
+  return nodes.flatMap(({ node, files }) =>
+    files
+      .filter(({ path, header }, at) => files[at + 1]?.header.life !== header.life && endOf(path) === "full")
+      .map(
+        ({ path }) =>
+          `the part after ${path} is missing, so later steps of ${node} are not checked. Copy it beside that file, or unpack it.`,
+      ),
+  );
+}
+
+/** The reason in the file's last record; null if that is not an end. */
+function endOf(path: string): string | null {
   const descriptor = openSync(path, "r");
   try {
     const { size } = fstatSync(descriptor);
@@ -90,7 +107,7 @@ export function isClosed(path: string): boolean {
     readSync(descriptor, bytes, 0, bytes.length, size - bytes.length);
     const lines = bytes.toString().split("\n");
     const last = recordingRecord.safeParse(jsonOf(lines.at(-2) ?? ""));
-    return lines.at(-1) === "" && last.success && last.data.type === "end" && last.data.reason === "closed";
+    return lines.at(-1) === "" && last.success && last.data.type === "end" ? last.data.reason : null;
   } finally {
     closeSync(descriptor);
   }
