@@ -1,13 +1,35 @@
-/** Reads the values of flags. Each function throws an error for commander if its text is wrong. */
+/** Reads the values of flags. A reader throws an error for commander if its text is wrong. */
 
 import { InvalidArgumentError } from "commander";
+import type { Command } from "commander";
 import { errorText } from "@quorate/core/words";
+import { EXIT, UserError } from "../exit.ts";
 
 /** Each worker has its own copy of the engine and its caches. */
 const WORKERS_MAX = 64;
 
 export function collect(value: string, before: readonly string[] = []): readonly string[] {
   return [...before, value];
+}
+
+/** The last folder counts, so that a user can replace that of a script. */
+export function specsFolder(folder: string, before: string | undefined): string {
+  if (before !== undefined && before !== folder) {
+    process.stderr.write(`quorate-check: warning: only the last --specs counts, so ${before} is left out.\n`);
+  }
+  return folder;
+}
+
+/** After a variable of the shell that is not set, a flag takes the next flag for its value. @throws UserError then */
+export function rejectFlagsAsValues(commands: readonly Command[]): void {
+  const flags = new Set(commands.flatMap(({ options }) => options.map(({ long }) => long)));
+  for (const command of commands) {
+    for (const option of command.options) {
+      const value: unknown = command.getOptionValue(option.attributeName());
+      if (typeof value !== "string" || !flags.has(value.split("=")[0])) continue;
+      throw new UserError(EXIT.usage, `${option.long} needs a value, but the flag ${value} follows it.`);
+    }
+  }
 }
 
 export function natural(text: string): number {

@@ -1,6 +1,6 @@
 /** Reads the command line, calls the commands, and turns errors into exit codes. */
 
-import { Command, CommanderError, Option } from "commander";
+import { Command, CommanderError } from "commander";
 import { didYouMean } from "@quorate/core/words";
 import { SpecError } from "../values/purity.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -8,7 +8,17 @@ import type { ExitCode } from "../exit.ts";
 import { compareCommand } from "./compare-command.ts";
 import type { CompareOptions } from "./compare-command.ts";
 import type { ExploreOptions } from "./explore-command.ts";
-import { collect, duration, natural, patterns, portNumber, positive, workers } from "./flag-values.ts";
+import {
+  collect,
+  duration,
+  natural,
+  patterns,
+  portNumber,
+  positive,
+  rejectFlagsAsValues,
+  specsFolder,
+  workers,
+} from "./flag-values.ts";
 import { gateCommand } from "./gate-command.ts";
 import type { GateOptions } from "./gate-command.ts";
 import { initCommand } from "./init-command.ts";
@@ -53,7 +63,7 @@ const program = new Command("npx quorate-check")
   .showHelpAfterError("(npx quorate-check --help shows the commands, with examples)")
   .configureHelp({ showGlobalOptions: true })
   .helpCommand("help [command]", "show a command's arguments and flags")
-  .addOption(new Option("--specs <folder>", "folder of the specs (default: the folder specs, here or above)"))
+  .option("--specs <folder>", "folder of the specs (default: the folder specs, here or above)", specsFolder)
   .option("--shard <part/parts>", "do only this part of all models, mutants or random runs, for example 2/5", readShard)
   .option(
     "--grep <pattern>",
@@ -65,6 +75,7 @@ const program = new Command("npx quorate-check")
   .option("--junit <file>", "save the results in this file, in the format of JUnit, for a CI server")
   .hook("preAction", (_program, command) => {
     const { shard, results, full, grep, junit } = command.optsWithGlobals<GateOptions>();
+    rejectFlagsAsValues([program, command]);
     rejectInputAsOutput(command.optsWithGlobals<OutputFiles>(), command.name(), command.args);
     if (command.opts<{ json?: true }>().json) logToStderr();
     if (junit !== undefined && ![...WITH_MODELS, "merge"].includes(command.name())) {
