@@ -105,6 +105,19 @@ function rejectOverlooked(faults: readonly string[]): void {
 export interface Selection {
   readonly files: SpecFiles;
   readonly model: string | null;
+  /** The names of the specs in folders below it, if the word names only this one. */
+  readonly below?: readonly string[];
+}
+
+/** A sentence for each name that a user may take for that of a whole folder. */
+export function leftOutWarnings(selections: readonly Selection[]): readonly string[] {
+  const chosen = new Set(selections.map(({ files }) => files.name));
+  return selections.flatMap(({ files: { name }, model, below = [] }) => {
+    const others = model === null ? below.filter((other) => !chosen.has(other)) : [];
+    return others.length === 0
+      ? []
+      : [`${name} is one spec, without ${others.join(", ")}. For all of them, write ${name}/.`];
+  });
 }
 
 /**
@@ -116,11 +129,14 @@ export interface Selection {
 export function select(word: string, root: () => string, given?: string): readonly Selection[] {
   // A path may have a colon of its own.
   const colon = isPath(word) && existsSync(word) ? -1 : word.lastIndexOf(":");
-  const [name, model] = colon > 0 ? [word.slice(0, colon), word.slice(colon + 1)] : [word, null];
-  if (isPath(name)) return [{ files: fileAt(name), model }];
+  const [written, model] = colon > 0 ? [word.slice(0, colon), word.slice(colon + 1)] : [word, null];
+  if (isPath(written)) return [{ files: fileAt(written), model }];
+  const name = written.replace(/\/$/, "");
   const { specs, overlooked } = listing(root());
   const exact = specs.filter((spec) => spec.name === name);
-  const found = exact.length > 0 ? exact : specs.filter((spec) => spec.name.startsWith(`${name}/`));
+  const below = specs.filter((spec) => spec.name.startsWith(`${name}/`));
+  const isOne = exact.length > 0 && name === written;
+  const found = isOne ? exact : [...exact, ...below];
   // Only faults in the selected part prevent the run.
   const amiss = overlooked.filter((other) => other.name === name || other.name.startsWith(`${name}/`));
   rejectOverlooked(amiss.map(({ fault }) => fault));
@@ -132,7 +148,8 @@ export function select(word: string, root: () => string, given?: string): readon
     const names = found.map((spec) => spec.name).join(", ");
     throw new UserError(EXIT.usage, `${word} names a model of several specs at once (${names}); name one spec.`);
   }
-  return found.map((files) => ({ files, model }));
+  const others = isOne && below.length > 0 ? { below: below.map((spec) => spec.name) } : {};
+  return found.map((files) => ({ files, model, ...others }));
 }
 
 /** As `select`, in the folder of `--specs` or else in the nearest one. */

@@ -1,6 +1,6 @@
 /** Loads specs and mutants by path, directly from TypeScript. */
 
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { isMainThread } from "node:worker_threads";
 import { EXIT, UserError } from "../exit.ts";
@@ -10,6 +10,7 @@ import type { Spec } from "../spec.ts";
 import type { SpecFiles } from "./catalog.ts";
 import { duplicateKeysIn } from "./duplicate-keys.ts";
 import { importing } from "./importing.ts";
+import { seenFiles } from "./loaded-files.ts";
 import { isInstalled, isShipped } from "./shipped.ts";
 import { syntaxErrorFrom } from "./syntax-error.ts";
 import { withTsconfig } from "./tsconfig.ts";
@@ -31,14 +32,15 @@ export async function loadCompiled(specs: readonly SpecFiles[]): Promise<void> {
 
 const examined = new Set<string>();
 
-/** Only once for each file. */
+/** Looks at a file and at the user's modules that it has loaded, only once for each. */
 async function warnOfDuplicates(file: string): Promise<void> {
-  if (!isMainThread || examined.has(file)) return;
-  examined.add(file);
-  if (await isShipped(file)) return;
-  // Node has loaded the file, so it does not matter if esbuild can't.
-  for (const sentence of await duplicateKeysIn(file).catch(() => []))
-    process.stderr.write(`quorate-check: warning: ${sentence}\n`);
+  if (!isMainThread || (await isShipped(file))) return;
+  for (const other of new Set([realpathSync(file), ...seenFiles()]).difference(examined)) {
+    examined.add(other);
+    // Node has loaded the file, so it does not matter if esbuild can't.
+    for (const sentence of await duplicateKeysIn(other).catch(() => []))
+      process.stderr.write(`quorate-check: warning: ${sentence}\n`);
+  }
 }
 
 /** Checks that a default export is a spec. @throws UserError if it is not */
@@ -54,6 +56,7 @@ export function asSpec(file: string, value: unknown): Spec {
 /** The mutants in a spec's mutants file. */
 export async function loadMutants({ mutantsFile }: SpecFiles): Promise<readonly Mutant[]> {
   const value = await importDefault(mutantsFile);
+  await warnOfDuplicates(mutantsFile);
   if (!Array.isArray(value) || !value.every(isMutant)) {
     const wrong = Array.isArray(value) ? value.findIndex((item) => !isMutant(item)) : -1;
     const fault = Array.isArray(value) ? ` ${faultOfMutant(value[wrong], wrong)}` : "";

@@ -29,6 +29,11 @@ export function loadedPackageFiles(importers: readonly string[]): Promise<readon
   return withImports([...reached], (file) => isSource(file) && isInstalled(file));
 }
 
+/** Takes less time than `loadedFiles`, and may miss some of them. */
+export function seenFiles(): readonly string[] {
+  return loads().flatMap(([file]) => (isSource(file) && !isInstalled(file) ? [file] : []));
+}
+
 export function loadedAddons(): readonly string[] {
   return loads().flatMap(([file]) => (isSource(file) || !existsSync(file) ? [] : [file]));
 }

@@ -20,10 +20,15 @@ export function usersConditions(): readonly string[] {
   return Array.from(words.matchAll(/(?:^|\s)(?:--conditions|-C)[=\s]+"?([^\s"]+)/g), ([, name = ""]) => name);
 }
 
+/** The file in TypeScript that one in JavaScript would be compiled from. Any other file is its own source. */
+export function sourceOf(file: string): string {
+  return file.replace(/(?<=\.[cm]?)js(?=x?$)/, "ts");
+}
+
 /** In TypeScript, `./a.js` means `./a.ts`, even if a compiled file lies beside it. */
 function preferSources(bundler: PluginBuild): void {
   bundler.onResolve({ filter: /^\..*\.[cm]?jsx?$/ }, ({ path, importer, resolveDir, kind }) => {
-    const source = path.replace(/js(x?)$/, "ts$1");
+    const source = sourceOf(path);
     const isMeant = /\.[cm]?tsx?$/.test(importer) && existsSync(resolve(resolveDir, source));
     return isMeant ? bundler.resolve(source, { importer, resolveDir, kind }) : undefined;
   });

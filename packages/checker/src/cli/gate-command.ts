@@ -8,7 +8,7 @@ import { findRoot, listSpecs } from "../catalog/catalog.ts";
 import type { SpecFiles } from "../catalog/catalog.ts";
 import { loadCompiled, loadSpec } from "../catalog/load.ts";
 import type { Setting } from "../catalog/settings.ts";
-import { straySpecs } from "../catalog/stray-specs.ts";
+import { strayWarnings } from "../catalog/stray-files.ts";
 import { drawingOf } from "../diagram/drawing.ts";
 import { judge, reasonOf } from "../expectation.ts";
 import { reportModelLine } from "../report/model-line.ts";
@@ -63,9 +63,7 @@ export async function gateCommand(options: GateOptions): Promise<ExitCode> {
       unloadable.push({ files, error });
     }
   }
-  for (const file of await straySpecs(folder)) {
-    plain.note(`quorate-check: warning: the gate does not run ${file}. Name it spec.ts, in a folder of its own.`);
-  }
+  for (const sentence of await strayWarnings(folder, specs)) plain.note(`quorate-check: warning: ${sentence}`);
   if (all.length + unloadable.length === 0) throw new UserError(EXIT.load, `No spec below ${folder} has a gate model.`);
   const jobs = all.filter((job) => options.grep?.some((pattern) => pattern.test(jobTitle(job))) ?? true);
   if (jobs.length + unloadable.length === 0) throw noMatch(all);

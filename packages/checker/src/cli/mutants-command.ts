@@ -4,8 +4,9 @@
  */
 
 import { errorText } from "@quorate/core/words";
-import { findRoot, isPath, listSpecs, selectIn } from "../catalog/catalog.ts";
+import { findRoot, isPath, leftOutWarnings, listSpecs, selectIn } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
+import { strayWarnings } from "../catalog/stray-files.ts";
 import type { Mutant, MutantReference } from "../mutants/mutant.ts";
 import type { RunResult } from "../run.ts";
 import { reportTrace } from "../report/text.ts";
@@ -36,9 +37,13 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
   const plain = openConsole(false);
   const root = (): string => given.specs ?? findRoot(".");
   const { word, options } = separated(spec, given, root);
-  const specs = word === undefined ? listSpecs(root()) : selectIn(given.specs, word).map(({ files }) => files);
+  const selections = word === undefined ? null : selectIn(given.specs, word);
+  for (const sentence of leftOutWarnings(selections ?? [])) plain.note(`quorate-check: warning: ${sentence}`);
+  const specs = selections?.map(({ files }) => files) ?? listSpecs(root());
   const jobs: Job[] = [];
   for (const files of specs) for (const job of await mutantJobs(files, choiceOf(options))) jobs.push(job);
+  const strays = word === undefined ? await strayWarnings(root(), specs) : [];
+  for (const sentence of strays) plain.note(`quorate-check: warning: ${sentence}`);
   const ids = new Set(jobs.map((job) => (job.type === "mutant" ? job.mutant.id : "")));
   const missing = options.only?.find((id) => !ids.has(id));
   if (missing !== undefined) throw new UserError(EXIT.load, `There is no mutant ${missing} ${among(word)}.`);

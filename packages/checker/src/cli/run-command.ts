@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { setImmediate as yieldToEvents } from "node:timers/promises";
 import { errorText } from "@quorate/core/words";
-import { readManifest, selectIn } from "../catalog/catalog.ts";
+import { readManifest, leftOutWarnings, selectIn } from "../catalog/catalog.ts";
 import type { Selection, SpecFiles } from "../catalog/catalog.ts";
 import { loadSpec } from "../catalog/load.ts";
 import { cellSettings, gateSettings, modelSetting, readAssignments, setting } from "../catalog/settings.ts";
@@ -83,6 +83,7 @@ export async function runCommand(words: readonly string[], given: RunOptions): P
   const { specs: names, assignments } = separateWords(words, given.set ?? [], given.specs);
   const options = { ...given, set: assignments };
   const selections = names.flatMap((word) => selectIn(options.specs, word));
+  for (const sentence of leftOutWarnings(selections)) plain.note(`quorate-check: warning: ${sentence}`);
   const settings: Planned[] = [];
   for (const selection of selections) {
     const spec = await loadSpec(selection.files);

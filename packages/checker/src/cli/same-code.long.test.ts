@@ -1,6 +1,6 @@
 /** All commands have to check the same code, however a user's project is laid out. */
 
-import { symlinkSync } from "node:fs";
+import { rmSync, symlinkSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -256,6 +256,38 @@ test("the gate warns of a spec under another name, unless one imports it", async
   });
   const { stderr, code } = await check();
   expect([code, stderr.match(/does not run \S+/g)]).toEqual([EXIT.ok, ["does not run own/lock.spec.ts."]]);
+});
+
+test("mutants that no list includes, and names that stand twice in other files, get warnings", async () => {
+  const list = `import { guards } from "@quorate/checker";\nexport const all = guards([]);`;
+  const { check } = project({
+    "own/a/spec.ts": specWith(`import { bad } from "./bad.ts"; import "./used.ts";`),
+    "own/a/bad.ts": "export const { bad } = { bad: 2, bad: 99 };",
+    "own/a/mutants.ts": mutantsOf("./bad.ts").replace(`"id":`, `"id":"lost","id":`),
+    ...Object.fromEntries(["used.ts", "used.js", "guards.ts"].map((name) => [`own/a/${name}`, list])),
+  });
+  const warned = async (words: string) => (await check(words)).stderr.match(/mutants in \S+|\S+ "\w+" stands twice/g);
+  const ofMutants = [`own/a/mutants.ts:1: "id" stands twice`, "mutants in own/a/guards.ts."];
+  expect(await warned("")).toEqual([`own/a/bad.ts:1: "bad" stands twice`, ...ofMutants]);
+  expect(await warned("mutants")).toEqual(ofMutants);
+});
+
+test("no spec is left out or taken for another one in silence", async () => {
+  const { at, check } = project({ "own/a/spec.ts": specWith("", "2"), "other/b/spec.ts": specWith("", "2") });
+  expect((await check("run a --trace saved.json --specs other")).stderr).toContain("so other is left out");
+  at.write("own/a/spec.ts", specWith("", "99"));
+  at.write("own/a/strong/spec.ts", specWith("", "99"));
+  at.write("own/a/weak/spec.ts", specWith("", "2"));
+  expect(await check("run a")).toMatchObject({
+    code: EXIT.ok,
+    stderr: expect.stringContaining("without a/strong, a/weak"),
+  });
+  expect(await check("run a/")).toMatchObject({ code: EXIT.safety, stderr: expect.not.stringContaining("warning") });
+  rmSync(join(at.folder, "own/a/spec.ts"));
+  expect(await check("replay saved.json")).toMatchObject({
+    code: EXIT.load,
+    stderr: expect.stringContaining("(a/strong, a/weak)"),
+  });
 });
 
 test("a spec's timer does not keep the command from ending", async () => {

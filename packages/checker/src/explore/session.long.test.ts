@@ -48,6 +48,24 @@ test("a module with a computed name is watched too", async () => {
   await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "" });
 });
 
+test.for([
+  ["tsconfig.json", "@about", `{ "compilerOptions": { "paths": { "@about": ["./second.js"] } } }`],
+  ["first.ts", "./first.js", `export const about = "second";`],
+] as const)("%s can lead an import elsewhere", async ([file, name, text]) => {
+  const workplace = new Workplace();
+  for (const word of ["first", "second"]) workplace.write(`${word}.js`, `export const about = "${word}";`);
+  workplace.write("tsconfig.json", `{ "compilerOptions": { "paths": { "@about": ["./first.js"] } } }`);
+  workplace.write("mine.ts", counter(`import { about } from "${name}";`));
+  const session = await start(join(workplace.folder, "mine.ts"));
+  onTestFinished(async () => {
+    await session.close();
+    workplace.remove();
+  });
+  expect(session.status.about).toBe("first");
+  workplace.write(file, text);
+  await expect.poll(() => session.status).toMatchObject({ about: "second", fault: "" });
+});
+
 test("a change while the spec is loaded for the first time is not missed", async () => {
   const workplace = new Workplace();
   const specFile = join(workplace.folder, "mine.ts");

@@ -1,5 +1,8 @@
+import { dirname } from "node:path";
+import { findTsconfig } from "get-tsconfig";
 import type { SpecFiles } from "../catalog/catalog.ts";
 import { followImports } from "../catalog/follow-imports.ts";
+import { sourceOf } from "../catalog/resolving.ts";
 
 export interface Sources {
   /** The files that could be found, with those of installed packages. In a clone these include the protocols and the checker. */
@@ -16,4 +19,10 @@ export async function sourcesOf({ specFile, manifestFile }: SpecFiles): Promise<
     return !file.endsWith(".node");
   });
   return { files, isComplete };
+}
+
+/** The files that may lead the imports of these elsewhere: `tsconfig.json`, and an `a.ts` that comes to lie beside `a.js`. */
+export function guidesOf(files: readonly string[]): readonly string[] {
+  const folders = new Set([process.cwd(), ...files.map(dirname)]);
+  return [...files.map(sourceOf), ...[...folders].flatMap((folder) => findTsconfig(folder) ?? [])];
 }
