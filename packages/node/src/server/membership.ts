@@ -90,7 +90,7 @@ export class Membership {
     if (isLearner && this.#options.replication().hasNoLearners) throw new MemberError("noLearners");
     this.#demandChangeable();
     await this.founded();
-    const id = memberIdOf(peerUrls, this.#options.token, Date.now() / 1000);
+    const id = this.#newId(peerUrls);
     const member: Member = { id, name: "", peerUrls, clientUrls: [], isLearner };
     return await this.#ifAllowed(isLearner ? null : { type: "addVoter" }, (leader) => {
       // The second voter must agree to its own vote, but it is only started after this answer.
@@ -237,6 +237,14 @@ export class Membership {
   }
 
   /** Whether the list shows that a member was removed. That of a joining one may be from before its addition. */
+  /** Made from the time. A member with these addresses may have been added and removed within the same second. */
+  #newId(peerUrls: readonly string[]): MemberId {
+    for (let seconds = Date.now() / 1000; ; seconds++) {
+      const id = memberIdOf(peerUrls, this.#options.token, seconds);
+      if (!this.#isRemoved(id)) return id;
+    }
+  }
+
   #isRemoved(id: MemberId = this.#self): boolean {
     return isRemoved(this.#options.replication().store, id);
   }

@@ -1,10 +1,11 @@
 /** Two members may add one that has not started. After two such additions they would not be a quorum. */
 
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { protocols } from "../protocols/index.ts";
 import { membersOf } from "../store/index.ts";
 import type { StoreCommand } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
+import type { MembershipResult } from "./backend.ts";
 import { wholeMembers } from "./testing/members-rig.ts";
 import { C, founders, member, Rig } from "./testing/membership-rig.ts";
 import { nothing, put } from "./testing/replication-rig.ts";
@@ -46,6 +47,25 @@ for (const protocol of protocols.values()) {
       add(leader, "http://e:2380");
       await trio.pass(6_000);
       await expectOneAdded();
+    });
+
+    test(`with ${runnable.name}, a member can be added again in the second of its removal`, async () => {
+      const { trio, memberOf } = wholeMembers(runnable);
+      const now = vi.spyOn(Date, "now").mockReturnValue(0);
+      onTestFinished(() => {
+        now.mockRestore();
+        trio.stop();
+      });
+      const leader = memberOf((await trio.led())[0]);
+      const changed = async (call: Promise<MembershipResult>) => {
+        const [result] = await Promise.all([call, trio.pass(7_100)]);
+        expect(result.ok).toBe(true);
+        return result.ok ? (result.member?.id ?? "") : "";
+      };
+      await trio.pass(500);
+      const first = await changed(leader.addMember(["http://d:2380"], false));
+      await changed(leader.removeMember(first));
+      expect(await changed(leader.addMember(["http://d:2380"], false))).not.toBe(first);
     });
 
     test(`a change that one leader of ${runnable.name} has allowed is not sent to the next`, async () => {
