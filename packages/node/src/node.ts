@@ -27,9 +27,9 @@ import { FEATURES, openMember } from "./open-member.ts";
 import type { MemberParts } from "./open-member.ts";
 import { loadProtocol, protocolNames } from "./protocols/load.ts";
 import type { ProtocolSetup, Runnable } from "./protocols/index.ts";
+import { renewalsOf } from "./renewals.ts";
+import type { Renewals } from "./renewals.ts";
 import { loadAllTls } from "./security/load-all.ts";
-import { watchAllTls } from "./security/renewal.ts";
-import type { Renewal } from "./security/renewal.ts";
 import type { TlsIdentity } from "./security/tls.ts";
 import { endNode } from "./end-node.ts";
 import type { NodeEnd } from "./end-node.ts";
@@ -64,6 +64,8 @@ export type RunningNode = {
   readonly watches: () => WatchFigures;
   /** The part of their usual size that the limits for requests, answers, the log and the cache have now. */
   readonly limitsRatio?: () => number;
+  /** For each use of TLS: when the first certificate expires that new connections need. */
+  readonly certificateEnds?: () => readonly { readonly use: "peer" | "client"; readonly end: Date }[];
   readonly clientAddresses: readonly PeerAddress[];
   readonly peerAddresses: readonly PeerAddress[];
   /** Resolves with the reason if the node can't continue. It has then stopped. */
@@ -301,7 +303,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   let api: Api | null = null;
   /** The URLs for clients, once they are known. */
   let clientUrls: readonly string[] | null = null;
-  let renewals: readonly Renewal[] = [];
+  let renewals: Renewals = new Map();
   let ending: Promise<NodeEnd> | null = null;
   let failure: Error | null = null;
   /** When the node began to wait for its last flush, by `performance.now`. */
@@ -310,7 +312,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   /** The reason if the member failed before the node was complete. */
   let broken: Error | null = null;
   const end = (error: Error | null): Promise<NodeEnd> => {
-    for (const renewal of renewals) renewal.stop();
+    for (const renewal of renewals.values()) renewal.stop();
     const onFlush = (isFlushing: boolean): void => {
       flushingSince = isFlushing ? performance.now() : null;
     };
@@ -368,6 +370,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     peers: () => peers.status(),
     watches: api.watches,
     limitsRatio: () => given.spare.of(1),
+    certificateEnds: () => Array.from(renewals, ([use, renewal]) => ({ use, end: renewal.end() })),
     clientAddresses: api.addresses,
     peerAddresses: peers.addresses,
     failed,
@@ -376,21 +379,6 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     isDiskHung: () =>
       member?.isHung === true || (flushingSince !== null && performance.now() - flushingSince > SLOW_FLUSH_MS),
   };
-}
-
-/** Watches the certificate files, so that new connections use renewed ones. */
-function renewalsOf<S extends Signature>(
-  { options, identity, telemetry: { log }, peerTls, clientTls }: Given<S>,
-  peers: Peers,
-  api: Api,
-  member: Member,
-): readonly Renewal[] {
-  const own = () => membersOf(member.store()).find(({ id }) => id === identity.memberId);
-  const urls = () => own()?.peerUrls ?? options.advertisePeerUrls;
-  return watchAllTls(log, [
-    { files: options.peerTls, inUse: peerTls, urls, onRenewed: (tls) => peers.setTls(tls) },
-    { files: options.clientTls, inUse: clientTls, onRenewed: (tls) => api.setTls(tls) },
-  ]);
 }
 
 /** @throws `broken` if it is not null */

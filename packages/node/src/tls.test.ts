@@ -29,9 +29,10 @@ function shownAt(port: number, pair: Pair): Promise<string> {
 
 test("a cluster changes to another CA, one file after the other, without losing a connection or a write", async () => {
   const [before, after] = await Promise.all([makeCa("Before"), makeCa("After")]);
+  const end = new Date(Math.floor(Date.now() / 1000) * 1000 + 9 * 86_400_000);
   const [old, renewed] = await Promise.all([
     makePair({ ca: before, name: "old" }),
-    makePair({ ca: after, name: "renewed" }),
+    makePair({ ca: after, name: "renewed", notAfter: end }),
   ]);
   const folder = folderWith({ "cert.pem": old.cert, "key.pem": old.key, "ca.pem": before.cert });
   folders.push(folder);
@@ -54,6 +55,10 @@ test("a cluster changes to another CA, one file after the other, without losing 
   await renew(2, { "key.pem": renewed.key, "cert.pem": renewed.cert });
   await renew(3, { "ca.pem": after.cert });
   for (const port of ports) expect(await shownAt(port, renewed)).toBe("CN=renewed");
+  expect(cluster.node(leader).certificateEnds?.()).toEqual([
+    { use: "peer", end },
+    { use: "client", end },
+  ]);
   expect(cluster.log.filter((line) => line.includes("lost the connection"))).toEqual([]);
   // A restarted member has to connect again, with the new certificates.
   const away = cluster.names.find((name) => name !== leader) ?? "";

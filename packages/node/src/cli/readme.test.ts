@@ -40,6 +40,7 @@ test("the README has each metric of a member's own", () => {
     pending: () => 0,
     lastIndex: () => 0,
     limitsRatio: () => 1,
+    certificateEnds: () => [],
     store: () => ({ keys: 0, revision: 1, compacted: 0 }),
     peers: () => [],
     watches: () => ({ streams: 0, watchers: 0, slow: 0 }),

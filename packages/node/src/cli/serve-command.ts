@@ -113,7 +113,7 @@ function logOf({ logLevel, logOutputs, name }: NodeOptions): NodeLog {
 
 async function monitorOf(
   options: NodeOptions,
-  { member, peers, watches, limitsRatio = () => 1 }: RunningNode,
+  { member, peers, watches, limitsRatio = () => 1, certificateEnds = () => [] }: RunningNode,
   metrics: Metrics,
 ): Promise<Monitor> {
   metrics.watch({
@@ -128,6 +128,7 @@ async function monitorOf(
     peers,
     watches,
     limitsRatio,
+    certificateEnds,
   });
   return await openMonitor({
     listen: options.listenMetricsUrls.map(addressOf),

@@ -53,7 +53,10 @@ const GROUPS: readonly (readonly [flags: readonly string[], advice: string])[] =
     "Node chooses them: set NODE_OPTIONS=--tls-cipher-list=NAME:NAME, with OpenSSL's names such as ECDHE-RSA-AES256-GCM-SHA384",
   ],
   [["tls-min-version", "tls-max-version"], "set NODE_OPTIONS=--tls-min-v1.3 or --tls-max-v1.2"],
-  [["client-crl-file", "peer-crl-file"], "to shut out a certificate, change the CA, which needs no restart"],
+  [
+    ["client-crl-file", "peer-crl-file"],
+    "to shut out a certificate, change the CA, and restart the members one at a time",
+  ],
   [["client-cert-allowed-hostname"], "give the allowed clients a CA of their own, and name it with --trusted-ca-file"],
   [["host-whitelist"], "requests from web pages are refused, unless --cors allows them"],
   [

@@ -36,6 +36,6 @@ test("no flag that exists is said to have no counterpart", () => {
 
 test.for(["ETCD_CLIENT_CRL_FILE", "QUORATE_CLIENT_CRL_FILE"])("%s is reported with the advice for its flag", (key) => {
   expect(warningsOn({ [key]: "revoked.pem", ETCD_WAL_DIR: "" })).toEqual([
-    `The variable ${key} is ignored, since only etcd has --client-crl-file; to shut out a certificate, change the CA, which needs no restart.`,
+    `The variable ${key} is ignored, since only etcd has --client-crl-file; to shut out a certificate, change the CA, and restart the members one at a time.`,
   ]);
 });

@@ -2,22 +2,29 @@
 
 import type { X509Certificate } from "node:crypto";
 import { certificatesIn, hasSigned } from "./bundle.ts";
-import type { TlsIdentity } from "./tls.ts";
 
 export type Expiry = {
   readonly certificate: X509Certificate;
-  /** The certificate itself, another one in its file, or a trusted CA. */
-  readonly role: "own" | "chain" | "trusted";
+  /** The certificate itself, another one in its file, a trusted CA above it, or the last trusted CA that can vouch for others. */
+  readonly role: "own" | "chain" | "trusted" | "lastTrusted";
   readonly end: Date;
 };
 
-export function firstToExpire({ cert, ca }: Pick<TlsIdentity, "cert" | "ca">): Expiry {
+/** From then on new connections fail, and so may the next start. */
+export function firstToExpire({ cert, ca }: { readonly cert: string; readonly ca: string | null }): Expiry {
   const trusted = certificatesIn(ca ?? "");
-  const inFile = certificatesIn(cert);
-  return inFile
-    .slice(0, 1)
-    .flatMap((own) => [expiryOf(own, "own"), ...above(own, trusted, inFile.slice(1))])
-    .reduce((first, other) => (other.end < first.end ? other : first));
+  const ofOthers = trusted.length === 0 ? [] : [lastToExpire(trusted, "lastTrusted")];
+  return [...pathOf(certificatesIn(cert), trusted), ...ofOthers].reduce((first, other) =>
+    other.end < first.end ? other : first,
+  );
+}
+
+/** The first certificate of a file, and the CAs that it needs. */
+export function pathOf(
+  [own, ...chain]: readonly X509Certificate[],
+  trusted: readonly X509Certificate[],
+): readonly Expiry[] {
+  return own === undefined ? [] : [expiryOf(own, "own"), ...above(own, trusted, chain)];
 }
 
 /** As in OpenSSL, the rest of the chain does not count once a trusted CA is reached. */
@@ -27,21 +34,24 @@ function above(
   chain: readonly X509Certificate[],
 ): readonly Expiry[] {
   const found = trustedAbove(certificate, trusted);
-  const issuer = chain.find((ca) => hasSigned(ca, certificate));
-  if (found.length > 0 || issuer === undefined) return found;
-  const rest = chain.filter((ca) => ca !== issuer);
-  return [expiryOf(issuer, "chain"), ...above(issuer, trusted, rest)];
+  const issuers = chain.filter((ca) => hasSigned(ca, certificate));
+  if (found.length > 0 || issuers.length === 0) return found;
+  const issuer = lastToExpire(issuers, "chain");
+  const rest = chain.filter((ca) => !issuers.includes(ca));
+  return [issuer, ...above(issuer.certificate, trusted, rest)];
 }
 
-/** If a CA is there both before and after its renewal, the later one counts. */
 function trustedAbove(certificate: X509Certificate, trusted: readonly X509Certificate[]): readonly Expiry[] {
   const issuers = trusted.filter((ca) => hasSigned(ca, certificate));
   if (issuers.length === 0) return [];
-  const issuer = issuers
-    .map((ca) => expiryOf(ca, "trusted"))
-    .reduce((last, other) => (other.end > last.end ? other : last));
+  const issuer = lastToExpire(issuers, "trusted");
   const others = trusted.filter((ca) => !issuers.includes(ca));
   return [issuer, ...trustedAbove(issuer.certificate, others)];
+}
+
+/** If a CA is there both before and after its renewal, the later one counts. */
+function lastToExpire(cas: readonly X509Certificate[], role: Expiry["role"]): Expiry {
+  return cas.map((ca) => expiryOf(ca, role)).reduce((last, other) => (other.end > last.end ? other : last));
 }
 
 function expiryOf(certificate: X509Certificate, role: Expiry["role"]): Expiry {

@@ -140,6 +140,13 @@ test.each(["cert.pem", "ca.pem"])("an expired CA in %s above the certificate in 
   ]);
 });
 
+test("the end of the only trusted CA is reported, also if it has not signed the certificate", async () => {
+  const { warnings } = await watch(pair, undefined, {}, await makeCa("Clients", PAST));
+  await until(() => warnings.length > 0);
+  const details = { reason: expect.stringMatching(/^The CA CN=Clients in .*ca\.pem has expired/) };
+  expect(warnings).toEqual([{ details, message: "no trusted CA is valid, so new connections are refused" }]);
+});
+
 test("an expired CA that has not signed the certificate is not the first to expire", async () => {
   const other = await makeCa("Other", PAST);
   const { certificate } = firstToExpire({ cert: pair.cert, ca: `${other.cert}\n${ca.cert}` });

@@ -5,9 +5,8 @@
 
 import { X509Certificate } from "node:crypto";
 import { errorText } from "@quorate/core/words";
-import { subjectOf } from "./bundle.ts";
 import { firstToExpire } from "./expiry.ts";
-import type { Expiry } from "./expiry.ts";
+import { ExpiryWarnings } from "./expiry-warnings.ts";
 import { orUnreadable, ownHostFault, ownTrustFault } from "./names.ts";
 import { identityOf, readTls, TlsError } from "./tls.ts";
 import type { TlsFiles, TlsIdentity, TlsTexts } from "./tls.ts";
@@ -23,30 +22,22 @@ export type RenewalOptions = {
   readonly onRenewed: (tls: TlsIdentity) => void;
 };
 
-export type Renewal = { stop(): void };
+export type Renewal = {
+  /** When the first certificate expires that new connections need. */
+  end(): Date;
+  stop(): void;
+};
 
 const EVERY_MS = 2_000;
-
-/** Watches the files of each use of TLS, if it has any. */
-export function watchAllTls(
-  log: RenewalOptions["log"],
-  uses: readonly (Pick<RenewalOptions, "urls" | "onRenewed"> & {
-    readonly files: TlsFiles | null;
-    readonly inUse: TlsIdentity | null;
-  })[],
-): readonly Renewal[] {
-  return uses.flatMap(({ files, inUse, ...use }) => {
-    return files === null || inUse === null ? [] : [watchTls({ ...use, files, inUse, log })];
-  });
-}
 
 export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewed }: RenewalOptions): Renewal {
   const { certFile } = files;
   let current = inUse;
-  let expiry = firstToExpire(inUse);
+  const warningsFor = (tls: TlsIdentity): ExpiryWarnings =>
+    new ExpiryWarnings(firstToExpire(tls), files, (details, message) => log.warn(details, message));
+  let expiring = warningsFor(inUse);
   /** The last reason logged for invalid files, so that each is logged only once. */
   let said: string | null = null;
-  let hasExpired = false;
   let isStopped = false;
 
   const complain = (of: string, reason: string): void => {
@@ -83,7 +74,7 @@ export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewe
       return;
     }
     for (const warning of warnings) log.warn({}, warning);
-    [expiry, said, hasExpired] = [firstToExpire(current), null, false];
+    [expiring, said] = [warningsFor(current), null];
     const validTo = new Date(new X509Certificate(current.cert).validTo).toUTCString();
     log.info({ certFile, validTo }, "took a renewed certificate");
     checkForMembers();
@@ -100,15 +91,13 @@ export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewe
       if (!isStopped) complain(reason, reason);
     }
     if (isStopped) return;
-    if (!hasExpired && new Date() > expiry.end) {
-      hasExpired = true;
-      log.warn({ reason: expiredReason(files, expiry) }, "others refuse connections with the current certificate");
-    }
+    expiring.look(new Date());
     timer = setTimeout(() => void look(), everyMs).unref();
   };
 
   let timer = setTimeout(() => void look(), everyMs).unref();
   return {
+    end: () => expiring.expiry.end,
     stop() {
       isStopped = true;
       clearTimeout(timer);
@@ -118,11 +107,4 @@ export function watchTls({ files, inUse, log, everyMs = EVERY_MS, urls, onRenewe
 
 function keyOf({ cert, key, ca, crl }: Pick<TlsTexts, "cert" | "key" | "ca" | "crl">): string {
   return [cert, key, ca, crl].join("\n");
-}
-
-function expiredReason({ certFile, trustedCaFile }: TlsFiles, { certificate, role, end }: Expiry): string {
-  const expired = `has expired on ${end.toUTCString()}. Replace it`;
-  if (role === "own") return `The certificate ${certFile} ${expired}.`;
-  const file = role === "chain" ? certFile : trustedCaFile;
-  return `The CA ${subjectOf(certificate)} in ${file} ${expired}, and the certificates that it has signed.`;
 }

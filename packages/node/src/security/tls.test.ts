@@ -90,6 +90,24 @@ test("the error for an expired CA in the certificate's file names that CA", asyn
   );
 });
 
+test.each(["a root that an old one has signed", "a CA before its renewal"])(
+  "%s may expire in the chain, with a warning",
+  async (kind) => {
+    const past = { notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") };
+    const mid = await makeCa("Mid", { ca });
+    const { cert, key } = await makePair({ ca: mid });
+    const cas = kind.startsWith("a root")
+      ? [mid, await makeCa("Test CA", { ca: await makeCa("Old"), keyOf: ca, ...past })]
+      : [await makeCa("Mid", { ca, keyOf: mid, ...past }), mid];
+    const chain = { cert: [cert, ...cas.map((one) => one.cert)].join("\n"), key };
+
+    expect(await load(setUp({ "cert.pem": chain.cert, "key.pem": key }))).toEqual([
+      expect.stringContaining("does not need, has expired"),
+    ]);
+    expect(await faultOf(tlsOf(chain, ca), tlsOf(chain, ca))).toBeNull();
+  },
+);
+
 test("one valid CA among expired ones is enough, with a warning for those", async () => {
   const old = await makePair({ notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") });
   expect(await load(setUp({ "ca.pem": `${old.cert}\n${ca.cert}` }))).toEqual([

@@ -11,6 +11,7 @@ import type { ConnectionOptions, TlsOptions as NodeTlsOptions } from "node:tls";
 import { errorText } from "@quorate/core/words";
 import { blocksOf, revocationListsOf, subjectOf, trustedOf } from "./bundle.ts";
 import { cipherListFault } from "./ciphers.ts";
+import { pathOf } from "./expiry.ts";
 import { readPipe } from "./pipe.ts";
 
 export type TlsFiles = {
@@ -119,13 +120,11 @@ export function identityOf(
   warn: (message: string) => void,
 ): TlsIdentity {
   const { certFile, keyFile, trustedCaFile, crlFile, allowedCommonName, allowedHostname } = files;
-  const [certificate, ...chain] = certificatesOf(certFile, cert);
+  const inFile = certificatesOf(certFile, cert);
+  const [certificate] = inFile;
   if (certificate === undefined) throw new TlsError(`${certFile} contains no certificate.`);
-  for (const each of [certificate, ...chain]) {
-    const fault = validityFault(each, now);
-    const name = each === certificate ? "certificate" : `CA ${subjectOf(each)} in`;
-    if (fault !== null) throw new TlsError(`The ${name} ${certFile} ${fault}`);
-  }
+  const trusted = trustedCaFile === null || ca === null ? [] : certificatesOf(trustedCaFile, ca);
+  checkChain(certFile, inFile, trusted, now, warn);
   if (!certificate.checkPrivateKey(privateKeyOf(keyFile, key))) {
     throw new TlsError(
       `The key ${keyFile} does not belong to the certificate ${certFile}: give two that belong together.`,
@@ -134,7 +133,7 @@ export function identityOf(
   if ((keyMode & 0o077) !== 0) {
     warn(`The key ${keyFile} can be read by others, its mode is ${keyMode.toString(8)}: use chmod 600.`);
   }
-  if (trustedCaFile !== null && ca !== null) checkTrustedCa(trustedCaFile, ca, now, warn);
+  if (trustedCaFile !== null && ca !== null) checkTrustedCa(trustedCaFile, trusted, now, warn);
   const tls: TlsIdentity = {
     cert,
     key,
@@ -162,9 +161,31 @@ export function identityOf(
   return tls;
 }
 
+/** A CA that the certificate does not need may have expired, such as an old root that has signed the trusted one. */
+function checkChain(
+  file: string,
+  inFile: readonly X509Certificate[],
+  trusted: readonly X509Certificate[],
+  now: Date,
+  warn: (message: string) => void,
+): void {
+  const needed = new Set(pathOf(inFile, trusted).map(({ certificate }) => certificate));
+  for (const each of inFile) {
+    const fault = validityFault(each, now);
+    if (fault === null) continue;
+    const name = each === inFile[0] ? "certificate" : `CA ${subjectOf(each)} in`;
+    if (needed.has(each)) throw new TlsError(`The ${name} ${file} ${fault}`);
+    warn(`The ${name} ${file}, which this member does not need, ${fault}`);
+  }
+}
+
 /** A bundle of CAs may contain expired ones if at least one is valid. */
-function checkTrustedCa(file: string, pem: string, now: Date, warn: (message: string) => void): void {
-  const certificates = certificatesOf(file, pem);
+function checkTrustedCa(
+  file: string,
+  certificates: readonly X509Certificate[],
+  now: Date,
+  warn: (message: string) => void,
+): void {
   const faults = certificates.map((certificate) => validityFault(certificate, now));
   const [first] = faults.filter((fault) => fault !== null);
   if (first !== undefined && faults.every((fault) => fault !== null)) {
@@ -218,7 +239,7 @@ function privateKeyOf(file: string, pem: string): KeyObject {
 function validityFault({ validFrom, validTo }: X509Certificate, now: Date): string | null {
   if (now > new Date(validTo)) return `has expired on ${validTo}; now is ${now.toUTCString()}. Make a new one.`;
   if (now >= new Date(validFrom)) return null;
-  return `is valid from ${validFrom} on; now is ${now.toUTCString()}. Check the machine's clock, or wait.`;
+  return `is valid from ${validFrom} on; now is ${now.toUTCString()}. Check the machine's clock, or wait. If the clock was wrong when it was made, make a new one.`;
 }
 
 type ContextOptions = Pick<ConnectionOptions, "cert" | "key" | "ca" | "crl" | "minVersion">;

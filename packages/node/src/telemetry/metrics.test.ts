@@ -34,6 +34,7 @@ const source = {
   peers: () => [],
   watches: () => ({ streams: 1, watchers: 3, slow: 2 }),
   limitsRatio: () => 1,
+  certificateEnds: () => [],
 };
 
 function metrics(detail: "basic" | "extensive" = "basic"): Metrics {
@@ -83,6 +84,15 @@ test("a member's state is read at each scrape", async () => {
   ]);
 });
 
+test("the end of certificates is in seconds, and follows a renewal", async () => {
+  const made = metrics();
+  let end = new Date(5_000);
+  made.watch({ ...source, certificateEnds: () => [{ use: "peer", end }] });
+  expect(await lines(made, "quorate_cert")).toEqual(['quorate_certificate_expiry_timestamp_seconds{use="peer"} 5']);
+  end = new Date(9_000);
+  expect(await lines(made, "quorate_cert")).toEqual(['quorate_certificate_expiry_timestamp_seconds{use="peer"} 9']);
+});
+
 test("peers' counts are current, and not added up at each scrape", async () => {
   const made = metrics();
   let peers: readonly PeerFigures[] = [peer];
@@ -95,6 +105,7 @@ test("peers' counts are current, and not added up at each scrape", async () => {
     peers: () => peers,
     watches: () => ({ streams: 0, watchers: 0, slow: 0 }),
     limitsRatio: () => 1,
+    certificateEnds: () => [],
   });
   const names = ["etcd_network_peer", "etcd_network_known", "etcd_network_active", "quorate_peer"];
   const expected = [

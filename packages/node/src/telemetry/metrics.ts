@@ -45,6 +45,7 @@ type MetricsSource = {
   readonly watches: () => WatchFigures;
   /** See `RunningNode`. */
   readonly limitsRatio: () => number;
+  readonly certificateEnds: () => readonly { readonly use: string; readonly end: Date }[];
 };
 
 /** The events of a running member. */
@@ -99,6 +100,7 @@ export function createMetrics({ version, quotaBytes, detail }: MetricsOptions): 
       watchTurns(registry);
       watchStatus(registry, source);
       watchPeers(registry, source);
+      watchCertificates(registry, source);
     },
   };
 }
@@ -344,6 +346,18 @@ function watchPeers(registry: Registry, { memberId, peers }: MetricsSource): voi
     collect() {
       this.reset();
       for (const { peer, isConnected } of peers()) this.set({ Local: memberId, Remote: peer }, Number(isConnected));
+    },
+  });
+}
+
+function watchCertificates(registry: Registry, { certificateEnds }: MetricsSource): void {
+  new Gauge({
+    name: "quorate_certificate_expiry_timestamp_seconds",
+    help: "When the first certificate or CA expires that new connections need, in seconds since 1970.",
+    labelNames: ["use"],
+    registers: [registry],
+    collect() {
+      for (const { use, end } of certificateEnds()) this.set({ use }, end.getTime() / 1000);
     },
   });
 }
