@@ -31,6 +31,7 @@ import { renewalsOf } from "./renewals.ts";
 import type { Renewals } from "./renewals.ts";
 import { loadAllTls } from "./security/load-all.ts";
 import type { TlsIdentity } from "./security/tls.ts";
+import { DirectoryWatch } from "./directory-watch.ts";
 import { endNode } from "./end-node.ts";
 import type { NodeEnd } from "./end-node.ts";
 import { endAll, SLOW_FLUSH_MS } from "./shutdown.ts";
@@ -66,6 +67,8 @@ export type RunningNode = {
   readonly limitsRatio?: () => number;
   /** For each use of TLS: when the first certificate expires that new connections need. */
   readonly certificateEnds?: () => readonly { readonly use: "peer" | "client"; readonly end: Date }[];
+  /** Whether the data directory was renamed, or can't be opened again. The log has the reason. */
+  readonly isRestartAtRisk?: () => boolean;
   readonly clientAddresses: readonly PeerAddress[];
   readonly peerAddresses: readonly PeerAddress[];
   /** Resolves with the reason if the node can't continue. It has then stopped. */
@@ -304,6 +307,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   /** The URLs for clients, once they are known. */
   let clientUrls: readonly string[] | null = null;
   let renewals: Renewals = new Map();
+  const directory = new DirectoryWatch({ directory: options.dataDir, identity, log, place: () => storage.place() });
   let ending: Promise<NodeEnd> | null = null;
   let failure: Error | null = null;
   /** When the node began to wait for its last flush, by `performance.now`. */
@@ -313,6 +317,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   let broken: Error | null = null;
   const end = (error: Error | null): Promise<NodeEnd> => {
     for (const renewal of renewals.values()) renewal.stop();
+    directory.stop();
     const onFlush = (isFlushing: boolean): void => {
       flushingSince = isFlushing ? performance.now() : null;
     };
@@ -371,6 +376,7 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
     watches: api.watches,
     limitsRatio: () => given.spare.of(1),
     certificateEnds: () => Array.from(renewals, ([use, renewal]) => ({ use, end: renewal.end() })),
+    isRestartAtRisk: () => directory.isAtRisk,
     clientAddresses: api.addresses,
     peerAddresses: peers.addresses,
     failed,

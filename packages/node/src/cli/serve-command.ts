@@ -9,7 +9,7 @@ import { letHeapGrow, letNewSpaceGrow } from "../memory.ts";
 import { startNode } from "../node.ts";
 import type { RunningNode, Telemetry } from "../node.ts";
 import { dataFile } from "../storage/database.ts";
-import { compactedOf, keyCountOf, revisionOf } from "../store/index.ts";
+import { alarmsOf, compactedOf, keyCountOf, revisionOf } from "../store/index.ts";
 import { memberEvents } from "../telemetry/events.ts";
 import { healthSourceOf } from "../telemetry/health.ts";
 import { createLogger } from "../telemetry/log.ts";
@@ -113,7 +113,14 @@ function logOf({ logLevel, logOutputs, name }: NodeOptions): NodeLog {
 
 async function monitorOf(
   options: NodeOptions,
-  { member, peers, watches, limitsRatio = () => 1, certificateEnds = () => [] }: RunningNode,
+  {
+    member,
+    peers,
+    watches,
+    limitsRatio = () => 1,
+    certificateEnds = () => [],
+    isRestartAtRisk = () => false,
+  }: RunningNode,
   metrics: Metrics,
 ): Promise<Monitor> {
   metrics.watch({
@@ -129,6 +136,9 @@ async function monitorOf(
     watches,
     limitsRatio,
     certificateEnds,
+    isRestartAtRisk,
+    alarms: () => alarmsOf(member.store()).map(({ alarm }) => alarm),
+    limitUse: () => member.limitUse,
   });
   return await openMonitor({
     listen: options.listenMetricsUrls.map(addressOf),

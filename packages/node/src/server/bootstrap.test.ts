@@ -1,10 +1,10 @@
 /** How a member determines its identity. */
 
-import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Plain } from "@quorate/core";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
 import type { NodeOptions } from "../config/options.ts";
 import type { Member } from "../store/types.ts";
 import { BootstrapError, foundCluster, namesOtherFounders, newIdentity } from "./bootstrap.ts";
@@ -95,6 +95,20 @@ describe("a new cluster", () => {
     await expect(newIdentity(optionsOf(), ask)).rejects.toThrow(BootstrapError);
     await expect(newIdentity(optionsOf(), ask)).rejects.toThrow("has served this cluster before");
   });
+
+  test.each(["new", "existing"] as const)(
+    "with the state %s, a database without its identity is to be kept",
+    async (initialClusterState) => {
+      const dataDir = mkdtempSync(join(tmpdir(), "quorate-"));
+      onTestFinished(() => rmSync(dataDir, { recursive: true }));
+      const ask = initialClusterState === "new" ? (): Promise<Plain> => Promise.resolve(answerOf(["m1"])) : nobody;
+      const refusal = () => newIdentity(optionsOf({ dataDir, initialClusterState }), ask).then(() => "", String);
+      expect(await refusal()).not.toContain("member.json");
+      writeFileSync(join(dataDir, "data.mdb"), "");
+      expect(await refusal()).toContain("has a database, but no member.json");
+      expect(await refusal()).not.toMatch(/is empty|delete/);
+    },
+  );
 
   test("ignores answers of another cluster's members", async () => {
     const { clusterId, members } = foundCluster(optionsOf({ token: "other" }));

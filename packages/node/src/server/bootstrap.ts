@@ -9,6 +9,7 @@ import type { InitialMember, NodeOptions } from "../config/options.ts";
 import { readUrl } from "../config/urls.ts";
 import { hasFixedMembers, replacing } from "../replacing.ts";
 import { isSameSet } from "../same-set.ts";
+import { DATA_FILE, IDENTITY_FILE } from "../storage/file-names.ts";
 import type { Member } from "../store/types.ts";
 import type { Identity } from "./identity.ts";
 import { answers } from "./member-words.ts";
@@ -35,10 +36,25 @@ export type AskCluster = (urls: readonly string[], question: Plain) => Promise<P
 /** The identity of a member that starts for the first time. */
 export async function newIdentity(options: BootstrapOptions, ask: AskCluster): Promise<Identity> {
   demandNoEtcd(options.dataDir);
-  if (options.initialClusterState === "existing") return await joinCluster(options, ask);
+  if (options.initialClusterState === "existing") {
+    return await joinCluster(options, ask).catch((error: unknown) => {
+      if (error instanceof BootstrapError && hasDatabase(options.dataDir))
+        error.message += ` ${withoutIdentity(options.dataDir)}`;
+      throw error;
+    });
+  }
   const identity = foundCluster(options);
   await demandUnknown(identity, options, ask);
   return identity;
+}
+
+/** Even without an identity: that was deleted, or the first start has ended before it was written. */
+function hasDatabase(dataDir: string): boolean {
+  return existsSync(join(dataDir, DATA_FILE));
+}
+
+function withoutIdentity(dataDir: string): string {
+  return `${dataDir} has a database, but no ${IDENTITY_FILE}. If that file was lost, keep the directory and put it back: any copy of this member's will do.`;
 }
 
 /** With etcd's flags and its directory, a member would begin with an empty store beside the data that the user expects. */
@@ -81,6 +97,11 @@ async function demandUnknown(
     if (known === undefined) continue;
     // The others know a member's client URLs only from that member itself.
     if (known.clientUrls.length > 0) {
+      if (hasDatabase(dataDir)) {
+        throw new ServedBeforeError(
+          `The member ${name} (${known.id}) has served this cluster before, says ${by}. ${withoutIdentity(dataDir)} Otherwise ${replacing("the member", hasFixedMembers(theirs))}.`,
+        );
+      }
       throw new ServedBeforeError(
         `The member ${name} (${known.id}) has served this cluster before, says ${by}, but ${dataDir} is empty. A member that ` +
           `has lost its acknowledged data can lose the cluster's data. Put the lost directory back, but no older copy of it; ` +

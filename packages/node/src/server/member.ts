@@ -54,6 +54,7 @@ import type { FormerBackup, FormerCommand, FormerStatus } from "./former-calls.t
 import { snapshotFile } from "./snapshot-file.ts";
 import { PendingBytes } from "./pending-bytes.ts";
 import { SpaceAlarm } from "./quota.ts";
+import type { LimitUse } from "./quota.ts";
 import { tellDropped, tellSlowBallot } from "./notices.ts";
 
 export class Member implements Backend {
@@ -282,6 +283,10 @@ export class Member implements Backend {
     const onLeaderChange: Backend["onLeaderChange"] = (listener) => this.onLeaderChange(listener);
     const own = { replication: this.#replication, isAdmitted: this.#options.isAdmitted() };
     return failover({ ...own, onLeaderChange, peers: peers.status(), clock, timeoutMs });
+  }
+
+  get limitUse(): LimitUse {
+    return this.#space.limitUse;
   }
 
   status(): MemberStatus & FormerStatus {

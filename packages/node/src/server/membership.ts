@@ -236,7 +236,6 @@ export class Membership {
     return membersOf(this.#options.replication().store);
   }
 
-  /** Whether the list shows that a member was removed. That of a joining one may be from before its addition. */
   /** Made from the time. A member with these addresses may have been added and removed within the same second. */
   #newId(peerUrls: readonly string[]): MemberId {
     for (let seconds = Date.now() / 1000; ; seconds++) {
@@ -245,6 +244,7 @@ export class Membership {
     }
   }
 
+  /** Whether the list shows that a member was removed. That of a joining one may be from before its addition. */
   #isRemoved(id: MemberId = this.#self): boolean {
     return isRemoved(this.#options.replication().store, id);
   }

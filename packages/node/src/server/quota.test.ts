@@ -143,6 +143,18 @@ test("a full store raises the alarm only after its compaction", async () => {
   expect(waiting).toMatchObject([{ command: raise }]);
 });
 
+test("the use of the index's limit passes 1 when writes are refused", () => {
+  const commonShares = () => ({ indexBytes: 200_000, leaseBytes: Infinity });
+  const { alarm, apply } = rig(1e9, { commonShares, memoryFullMs: () => 0 });
+  const uses: number[] = [];
+  for (let n = 0; n < 100 && alarm.refusalOf(write) === null; n++) {
+    uses.push(alarm.limitUse.index);
+    apply(put(`${n}`.padEnd(16_000, "k"), "value"));
+  }
+  expect(Math.max(...uses)).toSatisfy((most: number) => most > 0.5 && most < 1);
+  expect(alarm.limitUse.index).toBeGreaterThanOrEqual(1);
+});
+
 test("leases are refused without an alarm while a leader would have no memory for more, and other writes go on", async () => {
   const commonShares = () => ({ indexBytes: Infinity, leaseBytes: 2 * LEASE_BYTES });
   const onWriteRefused = vi.fn();
@@ -150,7 +162,7 @@ test("leases are refused without an alarm while a leader would have no memory fo
   const grant = (id: string) => ({ type: "leaseGrant", id, ttl: 60 }) as const;
   const inSession = { type: "sessionRequest", client: "", sequence: 1, acknowledged: 0, command: grant("3") } as const;
   apply(grant("1"));
-  expect(alarm.refusalOf(grant("2"))).toBeNull();
+  expect([alarm.refusalOf(grant("2")), alarm.limitUse.leases]).toEqual([null, 0.5]);
   apply(grant("2"));
   expect([await alarm.refusalOf(grant("3")), await alarm.refusalOf(inSession)]).toEqual([refused, refused]);
   expect([alarm.refusalOf(write), raised]).toEqual([null, []]);

@@ -43,6 +43,9 @@ const PENDING_SHARE = 1 / 4;
 /** A shortage of memory that ends sooner is only a peak, and needs no operator. */
 const LASTING_MS = 30_000;
 
+/** The shares of their limits that the index and the leases take. */
+export type LimitUse = { readonly index: number; readonly leases: number };
+
 export type SpaceAlarmOptions = {
   readonly quotaBytes: number;
   /** The present limits for the index of the keys and for leases, by default shares of this process's memory. */
@@ -72,6 +75,15 @@ export class SpaceAlarm {
 
   get #shares(): Pick<MemoryShares, "indexBytes" | "leaseBytes"> {
     return this.#options.commonShares?.() ?? this.#ownShares;
+  }
+
+  get limitUse(): LimitUse {
+    const [store, { indexBytes }] = [this.#options.store(), this.#shares];
+    return { index: this.#index.bytesIn(store, indexBytes) / indexBytes, leases: this.#leaseUse };
+  }
+
+  get #leaseUse(): number {
+    return (this.#options.store().leases.count * LEASE_BYTES) / this.#shares.leaseBytes;
   }
 
   /** Whether the size of the store would raise the alarm. A member has to catch up first, since it may have missed a compaction. */
@@ -109,7 +121,7 @@ export class SpaceAlarm {
   /** Only a leader has the memory of leases, so this member's heap may not show it. Leases end by themselves, and need no alarm. */
   #isLeaseTooMany(command: ClientCommand): boolean {
     const { type } = command.type === "sessionRequest" ? command.command : command;
-    return type === "leaseGrant" && this.#options.store().leases.count * LEASE_BYTES >= this.#shares.leaseBytes;
+    return type === "leaseGrant" && this.#leaseUse >= 1;
   }
 
   #isRaised(): boolean {

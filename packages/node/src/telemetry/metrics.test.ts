@@ -1,7 +1,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { MemberStatus } from "../server/backend.ts";
 import { createMetrics } from "./metrics.ts";
-import type { Metrics, PeerFigures } from "./metrics.ts";
+import type { Metrics } from "./metrics.ts";
+import type { PeerFigures } from "./peer-metrics.ts";
 
 const status: MemberStatus = {
   version: "1.2.3",
@@ -35,6 +36,9 @@ const source = {
   watches: () => ({ streams: 1, watchers: 3, slow: 2 }),
   limitsRatio: () => 1,
   certificateEnds: () => [],
+  isRestartAtRisk: () => false,
+  alarms: () => [],
+  limitUse: () => ({ index: 0, leases: 0 }),
 };
 
 function metrics(detail: "basic" | "extensive" = "basic"): Metrics {
@@ -84,6 +88,23 @@ test("a member's state is read at each scrape", async () => {
   ]);
 });
 
+test("alarms, the use of limits and a risk for the next start are shown", async () => {
+  const made = metrics();
+  made.watch({
+    ...source,
+    alarms: () => ["noSpace"],
+    limitUse: () => ({ index: 0.5, leases: 0.25 }),
+    isRestartAtRisk: () => true,
+  });
+  expect(await lines(made, "quorate_alarm", "quorate_limit", "quorate_restart")).toEqual([
+    'quorate_alarm{type="NOSPACE"} 1',
+    'quorate_alarm{type="CORRUPT"} 0',
+    'quorate_limit_use_ratio{limit="index"} 0.5',
+    'quorate_limit_use_ratio{limit="leases"} 0.25',
+    "quorate_restart_at_risk 1",
+  ]);
+});
+
 test("the end of certificates is in seconds, and follows a renewal", async () => {
   const made = metrics();
   let end = new Date(5_000);
@@ -106,6 +127,9 @@ test("peers' counts are current, and not added up at each scrape", async () => {
     watches: () => ({ streams: 0, watchers: 0, slow: 0 }),
     limitsRatio: () => 1,
     certificateEnds: () => [],
+    isRestartAtRisk: () => false,
+    alarms: () => [],
+    limitUse: () => ({ index: 0, leases: 0 }),
   });
   const names = ["etcd_network_peer", "etcd_network_known", "etcd_network_active", "quorate_peer"];
   const expected = [
@@ -180,7 +204,9 @@ test("a member's events are counted", async () => {
     "quorate_pauses_total 1",
     "quorate_pause_seconds_total 1.5",
     "quorate_disk_hung 1",
+    'quorate_refused_writes_total{reason="memory"} 0',
     'quorate_refused_writes_total{reason="leases"} 1',
+    'quorate_refused_writes_total{reason="compaction"} 0',
     "quorate_held_messages_total 1",
   ]);
   expect(await lines(made, 'etcd_disk_wal_fsync_duration_seconds_bucket{le="0.00')).toEqual([

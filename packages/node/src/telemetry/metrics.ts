@@ -6,27 +6,17 @@
 import { collectDefaultMetrics, Counter, exponentialBuckets, Gauge, Histogram, Registry } from "prom-client";
 import type { MemberStatus } from "../server/backend.ts";
 import type { PassingShortage } from "../server/member-options.ts";
-import type { ClientCommand, MemberId, StoreCommand } from "../store/types.ts";
+import type { LimitUse } from "../server/quota.ts";
+import type { AlarmType, ClientCommand, MemberId, StoreCommand } from "../store/types.ts";
 import { callMetrics } from "./call-metrics.ts";
 import type { CallMetrics } from "./call-metrics.ts";
+import { watchPeers } from "./peer-metrics.ts";
+import type { PeerFigures } from "./peer-metrics.ts";
 import { tallies } from "./tallies.ts";
 import type { Tally } from "./tallies.ts";
 
 /** Why a write is refused without an alarm. */
 export type RefusalReason = PassingShortage | "leases";
-
-/** The state of the connection to another member. Counts only grow. */
-export type PeerFigures = {
-  readonly peer: MemberId;
-  readonly isConnected: boolean;
-  readonly queuedBytes: number;
-  readonly sentMessages: number;
-  readonly droppedMessages: number;
-  readonly sentBytes: number;
-  readonly receivedBytes: number;
-  /** The duration of the latest ping. */
-  readonly rttMs: number | null;
-};
 
 /** `compacted` is the oldest revision that can be read. */
 type WatchFigures = { readonly streams: number; readonly watchers: number; readonly slow: number };
@@ -43,7 +33,10 @@ type MetricsSource = {
   readonly store: () => StoreFigures;
   readonly peers: () => readonly PeerFigures[];
   readonly watches: () => WatchFigures;
-  /** See `RunningNode`. */
+  readonly alarms: () => readonly AlarmType[];
+  readonly limitUse: () => LimitUse;
+  /** For these, see `RunningNode`. */
+  readonly isRestartAtRisk: () => boolean;
   readonly limitsRatio: () => number;
   readonly certificateEnds: () => readonly { readonly use: string; readonly end: Date }[];
 };
@@ -99,8 +92,8 @@ export function createMetrics({ version, quotaBytes, detail }: MetricsOptions): 
     watch: (source) => {
       watchTurns(registry);
       watchStatus(registry, source);
-      watchPeers(registry, source);
-      watchCertificates(registry, source);
+      watchPeers(registry, source.memberId, source.peers);
+      watchDangers(registry, source);
     },
   };
 }
@@ -141,6 +134,8 @@ function memberMetrics(registry: Registry): MemberMetrics {
     labelNames: ["reason"],
     registers: [registry],
   });
+  // Prometheus sees no increase in a series that begins above 0.
+  for (const reason of ["memory", "leases", "compaction"] satisfies RefusalReason[]) refused.inc({ reason }, 0);
   const held = counter(
     registry,
     "quorate_held_messages_total",
@@ -276,88 +271,40 @@ function looked(registry: Registry, name: string, help: string, figure: () => nu
   });
 }
 
-function watchPeers(registry: Registry, { memberId, peers }: MetricsSource): void {
-  const counts: readonly (readonly [string, string, string, (peer: PeerFigures) => number])[] = [
-    ["etcd_network_peer_sent_bytes_total", "Bytes sent to another member.", "To", ({ sentBytes }) => sentBytes],
-    ["etcd_network_peer_received_bytes_total", "Bytes from another member.", "From", (peer) => peer.receivedBytes],
-    [
-      "quorate_peer_sent_messages_total",
-      "Messages of the protocol for another member. Those that a broken connection loses count too.",
-      "To",
-      (peer) => peer.sentMessages,
-    ],
-    [
-      "quorate_peer_dropped_messages_total",
-      "Messages dropped because the queue was full.",
-      "To",
-      (peer) => peer.droppedMessages,
-    ],
-  ];
-  for (const [name, help, label, figure] of counts) {
-    new Counter({
-      name,
-      help,
-      labelNames: [label],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const peer of peers()) this.inc({ [label]: peer.peer }, figure(peer));
-      },
-    });
-  }
-  const gauges: readonly (readonly [string, string, (peer: PeerFigures) => number | null])[] = [
-    ["quorate_peer_queued_bytes", "Bytes queued for another member.", ({ queuedBytes }) => queuedBytes],
-    [
-      "quorate_peer_round_trip_time_seconds",
-      "Duration of the latest ping.",
-      ({ rttMs }) => (rttMs === null ? null : rttMs / 1000),
-    ],
-  ];
-  for (const [name, help, figure] of gauges) {
-    new Gauge({
-      name,
-      help,
-      labelNames: ["To"],
-      registers: [registry],
-      collect() {
-        this.reset();
-        for (const peer of peers()) {
-          const value = figure(peer);
-          if (value !== null) this.set({ To: peer.peer }, value);
-        }
-      },
-    });
-  }
-  new Gauge({
-    name: "etcd_network_known_peers",
-    help: "The other members.",
-    labelNames: ["Local", "Remote"],
-    registers: [registry],
-    collect() {
-      this.reset();
-      for (const { peer } of peers()) this.set({ Local: memberId, Remote: peer }, 1);
-    },
-  });
-  new Gauge({
-    name: "etcd_network_active_peers",
-    help: "Whether there is a connection to another member.",
-    labelNames: ["Local", "Remote"],
-    registers: [registry],
-    collect() {
-      this.reset();
-      for (const { peer, isConnected } of peers()) this.set({ Local: memberId, Remote: peer }, Number(isConnected));
-    },
-  });
+/** What stops writes or the next start, while all else looks well. */
+function watchDangers(registry: Registry, { alarms, limitUse, certificateEnds, isRestartAtRisk }: MetricsSource): void {
+  lookedBy(registry, "quorate_alarm", "type", "Whether any member has this alarm.", () => ({
+    NOSPACE: Number(alarms().includes("noSpace")),
+    CORRUPT: Number(alarms().includes("corrupt")),
+  }));
+  lookedBy(registry, "quorate_limit_use_ratio", "limit", "At 1, writes or new leases are refused.", limitUse);
+  lookedBy(
+    registry,
+    "quorate_certificate_expiry_timestamp_seconds",
+    "use",
+    "When the first certificate or CA expires that new connections need, in seconds since 1970.",
+    () => Object.fromEntries(certificateEnds().map(({ use, end }) => [use, end.getTime() / 1000])),
+  );
+  looked(registry, "quorate_restart_at_risk", "Whether the next start could not open the data.", () =>
+    Number(isRestartAtRisk()),
+  );
 }
 
-function watchCertificates(registry: Registry, { certificateEnds }: MetricsSource): void {
+/** As `looked`, with a figure for each value of a label. */
+function lookedBy(
+  registry: Registry,
+  name: string,
+  label: string,
+  help: string,
+  figures: () => Readonly<Record<string, number>>,
+): void {
   new Gauge({
-    name: "quorate_certificate_expiry_timestamp_seconds",
-    help: "When the first certificate or CA expires that new connections need, in seconds since 1970.",
-    labelNames: ["use"],
+    name,
+    help,
+    labelNames: [label],
     registers: [registry],
     collect() {
-      for (const { use, end } of certificateEnds()) this.set({ use }, end.getTime() / 1000);
+      for (const [value, figure] of Object.entries(figures())) this.set({ [label]: value }, figure);
     },
   });
 }
