@@ -55,7 +55,7 @@ export class DirectoryWatch {
       if (fault.file !== IDENTITY_FILE || !fault.isMissing) {
         const remedy = fault.isMissing
           ? `The data are in ${place()}. Move them back, or change --data-dir`
-          : "Give the member's user its rights back";
+          : "Check the disk, and the rights of the member's user";
         this.#warn(`${fault.reason}. ${remedy}.`);
         return;
       }

@@ -25,6 +25,10 @@ export function certificatesIn(pem: string): readonly X509Certificate[] {
   return blocksOf(pem).flatMap((block) => (block === null ? [] : [new X509Certificate(block)]));
 }
 
+export function isRoot({ subject, issuer }: X509Certificate): boolean {
+  return subject === issuer;
+}
+
 /** The `ca` option of TLS. */
 export function trustedOf(pem: string): string[] {
   return blocksOf(pem).filter((block) => block !== null);

@@ -1,7 +1,7 @@
 /** A certificate is usable only until it, or a CA above it, expires. */
 
 import type { X509Certificate } from "node:crypto";
-import { certificatesIn, hasSigned } from "./bundle.ts";
+import { certificatesIn, hasSigned, isRoot } from "./bundle.ts";
 
 export type Expiry = {
   readonly certificate: X509Certificate;
@@ -27,7 +27,7 @@ export function pathOf(
   return own === undefined ? [] : [expiryOf(own, "own"), ...above(own, trusted, chain)];
 }
 
-/** As in OpenSSL, the rest of the chain does not count once a trusted CA is reached. */
+/** As in OpenSSL, the rest of the chain does not count once a trusted root is reached. Up to there it does, since others may trust only the root. */
 function above(
   certificate: X509Certificate,
   trusted: readonly X509Certificate[],
@@ -35,10 +35,11 @@ function above(
 ): readonly Expiry[] {
   const found = trustedAbove(certificate, trusted);
   const issuers = chain.filter((ca) => hasSigned(ca, certificate));
-  if (found.length > 0 || issuers.length === 0) return found;
+  const [first] = found;
+  if (issuers.length === 0 || (first !== undefined && isRoot(first.certificate))) return found;
   const issuer = lastToExpire(issuers, "chain");
   const rest = chain.filter((ca) => !issuers.includes(ca));
-  return [issuer, ...above(issuer.certificate, trusted, rest)];
+  return [issuer, ...found, ...above(issuer.certificate, trusted, rest)];
 }
 
 function trustedAbove(certificate: X509Certificate, trusted: readonly X509Certificate[]): readonly Expiry[] {
@@ -49,9 +50,12 @@ function trustedAbove(certificate: X509Certificate, trusted: readonly X509Certif
   return [issuer, ...trustedAbove(issuer.certificate, others)];
 }
 
-/** If a CA is there both before and after its renewal, the later one counts. */
+/** If a CA is there both before and after its renewal, the later one counts, once it has begun. */
 function lastToExpire(cas: readonly X509Certificate[], role: Expiry["role"]): Expiry {
-  return cas.map((ca) => expiryOf(ca, role)).reduce((last, other) => (other.end > last.end ? other : last));
+  const begun = cas.filter(({ validFromDate }) => validFromDate <= new Date());
+  return (begun.length > 0 ? begun : cas)
+    .map((ca) => expiryOf(ca, role))
+    .reduce((last, other) => (other.end > last.end ? other : last));
 }
 
 function expiryOf(certificate: X509Certificate, role: Expiry["role"]): Expiry {

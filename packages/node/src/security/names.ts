@@ -9,7 +9,7 @@ import type { X509CheckOptions } from "node:crypto";
 import { isIP } from "node:net";
 import type { Socket } from "node:net";
 import { TLSSocket } from "node:tls";
-import { certificatesIn, hasSigned, issuerOf, subjectOf } from "./bundle.ts";
+import { certificatesIn, hasSigned, isRoot, issuerOf, subjectOf } from "./bundle.ts";
 import type { TlsIdentity } from "./tls.ts";
 
 const LACKS_ROOT = "can't be checked, since the file of trusted CAs lacks the root above the signing CA";
@@ -168,10 +168,6 @@ function leadsToRoot(
   }
   const rest = chain.filter((ca) => !isIssuer(ca));
   return chain.some((ca) => isIssuer(ca) && leadsToRoot(trusted, ca, rest));
-}
-
-function isRoot({ subject, issuer }: X509Certificate): boolean {
-  return subject === issuer;
 }
 
 /** By default, names count as they do when TLS connects to `host`. */

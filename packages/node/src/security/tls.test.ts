@@ -90,6 +90,19 @@ test("the error for an expired CA in the certificate's file names that CA", asyn
   );
 });
 
+test("a renewed CA in the chain need not have begun", async () => {
+  const mid = await makeCa("Mid", { ca });
+  const next = await makeCa("Mid", {
+    ca,
+    keyOf: mid,
+    notBefore: new Date("2090-01-01"),
+    notAfter: new Date("2091-01-01"),
+  });
+  const { cert, key } = await makePair({ ca: mid });
+  const folder = setUp({ "cert.pem": `${cert}\n${mid.cert}\n${next.cert}`, "key.pem": key });
+  expect(await load(folder)).toEqual([expect.stringContaining("does not need, is valid from")]);
+});
+
 test.each(["a root that an old one has signed", "a CA before its renewal"])(
   "%s may expire in the chain, with a warning",
   async (kind) => {
@@ -107,6 +120,20 @@ test.each(["a root that an old one has signed", "a CA before its renewal"])(
     expect(await faultOf(tlsOf(chain, ca), tlsOf(chain, ca))).toBeNull();
   },
 );
+
+test("an expired intermediate CA is refused also if a renewed one is trusted, or no CA is", async () => {
+  const mid = await makeCa("Mid", { ca });
+  const old = await makeCa("Mid", {
+    ca,
+    keyOf: mid,
+    notBefore: new Date("2020-01-01"),
+    notAfter: new Date("2020-01-02"),
+  });
+  const { cert, key } = await makePair({ ca: mid });
+  const folder = setUp({ "cert.pem": `${cert}\n${old.cert}`, "key.pem": key, "ca.pem": `${ca.cert}\n${mid.cert}` });
+  for (const more of [{}, { trustedCaFile: null }])
+    await expect(load(folder, more)).rejects.toThrow(/CN=Mid in .* has expired/);
+});
 
 test("one valid CA among expired ones is enough, with a warning for those", async () => {
   const old = await makePair({ notBefore: new Date("2020-01-01"), notAfter: new Date("2020-01-02") });
