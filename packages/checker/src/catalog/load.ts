@@ -35,12 +35,11 @@ const examined = new Set<string>();
 /** Looks at a file and at the user's modules that it has loaded, only once for each. */
 async function warnOfDuplicates(file: string): Promise<void> {
   if (!isMainThread || (await isShipped(file))) return;
-  for (const other of new Set([realpathSync(file), ...seenFiles()]).difference(examined)) {
-    examined.add(other);
-    // Node has loaded the file, so it does not matter if esbuild can't.
-    for (const sentence of await duplicateKeysIn(other).catch(() => []))
-      process.stderr.write(`quorate-check: warning: ${sentence}\n`);
-  }
+  const files = [...new Set([realpathSync(file), ...seenFiles()]).difference(examined)];
+  for (const other of files) examined.add(other);
+  // Some names are made up by tsx.
+  for (const sentence of files.length === 0 ? [] : await duplicateKeysIn(files.filter(existsSync)))
+    process.stderr.write(`quorate-check: warning: ${sentence}\n`);
 }
 
 /** Checks that a default export is a spec. @throws UserError if it is not */

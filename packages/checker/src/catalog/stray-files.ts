@@ -39,8 +39,9 @@ export async function strayWarnings(root: string, specs: readonly SpecFiles[]): 
 type Definition = { readonly file: string; readonly isSpec: boolean };
 
 function definitionIn(file: string): readonly Definition[] {
-  const [, call] = DEFINITION.exec(readFileSync(file, "utf8")) ?? [];
-  return call === undefined ? [] : [{ file, isSpec: call === "spec" }];
+  const source = readFileSync(file, "utf8");
+  const [, call] = DEFINITION.exec(source) ?? [];
+  return call === undefined || !source.includes("@quorate/checker") ? [] : [{ file, isSpec: call === "spec" }];
 }
 
 /** Without those that were compiled from a source beside them. */

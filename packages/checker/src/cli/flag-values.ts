@@ -25,8 +25,12 @@ export function rejectFlagsAsValues(commands: readonly Command[]): void {
   const flags = new Set(commands.flatMap(({ options }) => options.map(({ long }) => long)));
   for (const command of commands) {
     for (const option of command.options) {
-      const value: unknown = command.getOptionValue(option.attributeName());
-      if (typeof value !== "string" || !flags.has(value.split("=")[0])) continue;
+      const values = [command.getOptionValue(option.attributeName()) as unknown].flat();
+      const texts = values
+        .map((one) => (one instanceof RegExp ? one.source : one))
+        .filter((one) => typeof one === "string");
+      const value = texts.find((text) => flags.has(text.split("=")[0]));
+      if (value === undefined) continue;
       throw new UserError(EXIT.usage, `${option.long} needs a value, but the flag ${value} follows it.`);
     }
   }

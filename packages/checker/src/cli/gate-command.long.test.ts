@@ -29,6 +29,7 @@ test.each([
   [["--grep", "raft"], '--grep matches no model or mutant of the gate. A name looks like "locks/'],
   [["--junit", "--full"], "--junit needs a value, but the flag --full follows it."],
   [["run", "locks", "--trace", "--seed=1"], "--trace needs a value, but the flag --seed=1 follows it."],
+  [["--grep", "locks", "--grep", "--full"], "--grep needs a value"],
   [["--grep", "*"], "and .* for any text"],
   [["mutants", "--grep", "locks"], "--grep is for the gate, not for mutants."],
 ])("%j is wrong usage", async (words, text) => {

@@ -52,7 +52,7 @@ export async function replayCommand(file: string, options: ReplayOptions): Promi
   const console = openConsole(false);
   const { origin: saved, trace, loop } = readTrace(file);
   const origin = { ...saved, spec: specNamedIn(file, saved.spec) };
-  const files = filesOf(origin, options.specs);
+  const files = filesOf(console, origin, options.specs);
   if (options.emitTest !== undefined) {
     const test = options.emitTest === true ? null : options.emitTest;
     if ((options.html ?? options.svg ?? options.mermaid) !== undefined) {
@@ -186,10 +186,14 @@ function readTrace(file: string): ReturnType<typeof fromItf> {
   }
 }
 
-function filesOf({ spec }: TraceOrigin, specs: string | undefined): SpecFiles {
+function filesOf(console: Console, { spec }: TraceOrigin, specs: string | undefined): SpecFiles {
   const found = selectIn(specs, spec).map(({ files }) => files);
   const [first] = found;
-  if (first !== undefined && found.length === 1) return first;
+  if (first !== undefined && found.length === 1) {
+    if (first.name !== spec)
+      console.note(`quorate-check: warning: ${spec} is now a folder, so its only spec ${first.name} is used.`);
+    return first;
+  }
   const names = found.map(({ name }) => name).join(", ");
   throw new UserError(
     EXIT.load,

@@ -263,11 +263,17 @@ test("mutants that no list includes, and names that stand twice in other files, 
   const { check } = project({
     "own/a/spec.ts": specWith(`import { bad } from "./bad.ts"; import "./used.ts";`),
     "own/a/bad.ts": "export const { bad } = { bad: 2, bad: 99 };",
+    "own/a/more.ts": list.replaceAll("guards", "mutants"),
+    "own/a/own.ts": "export const all = guards([]);",
     "own/a/mutants.ts": mutantsOf("./bad.ts").replace(`"id":`, `"id":"lost","id":`),
     ...Object.fromEntries(["used.ts", "used.js", "guards.ts"].map((name) => [`own/a/${name}`, list])),
   });
   const warned = async (words: string) => (await check(words)).stderr.match(/mutants in \S+|\S+ "\w+" stands twice/g);
-  const ofMutants = [`own/a/mutants.ts:1: "id" stands twice`, "mutants in own/a/guards.ts."];
+  const ofMutants = [
+    `own/a/mutants.ts:1: "id" stands twice`,
+    "mutants in own/a/guards.ts.",
+    "mutants in own/a/more.ts.",
+  ];
   expect(await warned("")).toEqual([`own/a/bad.ts:1: "bad" stands twice`, ...ofMutants]);
   expect(await warned("mutants")).toEqual(ofMutants);
 });
@@ -288,6 +294,8 @@ test("no spec is left out or taken for another one in silence", async () => {
     code: EXIT.load,
     stderr: expect.stringContaining("(a/strong, a/weak)"),
   });
+  rmSync(join(at.folder, "own/a/weak"), { recursive: true });
+  expect((await check("replay saved.json")).stderr).toContain("its only spec a/strong is used");
 });
 
 test("a spec's timer does not keep the command from ending", async () => {

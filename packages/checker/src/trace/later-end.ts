@@ -9,32 +9,44 @@ import type { Successor, Trace, TraceStep } from "./trace.ts";
 const STATES_MAX = 10_000;
 
 export function unjudgedEndText(property: string): string {
-  return `the run now goes on, and ${property} was judged only in its next ${STATES_MAX.toLocaleString("en-US")} states.`;
+  return `the run now goes on, and ${property} was not tested at all its ends: some are too far away, or beyond the constraint.`;
 }
 
 type Reached = { readonly state: Successor; readonly before: Reached | null };
 
 /**
- * The steps from `last` to the nearest quiescent state that `isBroken` accepts, which judges the system's current state. Null if there is
- * none, or if runs still end in `last`.
+ * The steps from `last` to the nearest quiescent state that is broken. Null if there is none, or if runs still end in `last`.
+ *
+ * @param isBroken judges the system's current state
+ * @param until when to give up, by `performance.now`
  */
-export function laterEnd(system: System, last: Successor, isBroken: () => boolean): Trace | "too far" | null {
+export function laterEnd(
+  system: System,
+  last: Successor,
+  isBroken: () => boolean,
+  until: number,
+): Trace | "unjudged" | null {
   enter(system, last);
   if (new Quiescence(system).isHere()) return null;
   const reached = new Map<string, Reached>([[keyOf(last), { state: last, before: null }]]);
+  let isCut = false;
   // A map's loop also visits what is added during it.
   for (const before of reached.values()) {
-    if (reached.size > STATES_MAX) return "too far";
+    if (reached.size > STATES_MAX || performance.now() >= until) return "unjudged";
     enter(system, before.state);
     for (const state of successorsOf(system, false)) {
+      if (reached.has(keyOf(state))) continue;
       Object.assign(system.to, { words: state.words, at: 0, length: state.length });
-      if (reached.has(keyOf(state)) || system.constraint?.test() === false) continue;
+      if (system.constraint?.test() === false) {
+        isCut = true;
+        continue;
+      }
       enter(system, state);
       if (isBroken()) return stepsTo(system, { state, before });
       reached.set(keyOf(state), { state, before });
     }
   }
-  return null;
+  return isCut ? "unjudged" : null;
 }
 
 function keyOf({ lo, hi }: Successor): string {

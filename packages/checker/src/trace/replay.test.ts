@@ -90,7 +90,8 @@ test.each<readonly [string, Changes, number, string]>([
 test.each<readonly [string, number, (n: number) => boolean, object, number]>([
   ["ends as badly", 5, () => false, { verdict: "violated" }, 6],
   ["ends well", 5, (n) => n === 5, { verdict: "holds" }, 4],
-  ["is cut by the constraint", 8, () => false, { verdict: "holds" }, 4],
+  ["is cut by the constraint", 8, () => false, { verdict: "holds", isEndUnjudged: true }, 4],
+  ["ends as badly much later", 900, () => false, { verdict: "violated" }, 901],
   ["is too long to follow", 20_000, () => false, { verdict: "holds", isEndUnjudged: true }, 4],
 ])("quiescent: a run that now goes on, and %s", async (_, last, isDone, result, states) => {
   const { options, ...rest } = counter({ last, bound: Infinity });
@@ -109,6 +110,15 @@ test.each<readonly [string, number, (n: number) => boolean, object, number]>([
   expect([found, trace.length]).toEqual([result, states]);
   if (found.verdict === "violated")
     expect((await run(longer)).properties).toContainEqual(expect.objectContaining({ trace }));
+});
+
+test("quiescent: a run that still ends well is not followed through further faults", async () => {
+  const subject = (never: object) => greeters({}, { faults: { crashRecovery: 1 }, quiescent: { ...never } });
+  const before = (await run(subject({ never: () => false }))).properties.find(({ verdict }) => verdict === "violated");
+  const after = systemOf(subject({ never: () => true }));
+  // With no time, any attempt to go on leaves the end unjudged.
+  const result = replay(after, before?.trace ?? [], { property: "never", kind: "quiescent" }, undefined, 0);
+  expect(result).toEqual({ verdict: "holds", trace: before?.trace });
 });
 
 const small = { bound: 2 };

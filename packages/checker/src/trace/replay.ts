@@ -14,7 +14,7 @@ import { enter, successorsOf } from "./trace.ts";
 import type { Successor, Trace, TraceStep } from "./trace.ts";
 
 export type ReplayResult =
-  /** `isEndUnjudged`: the run of a `quiescent` property now goes on, through too many states. */
+  /** `isEndUnjudged`: the run of a `quiescent` property now goes on, and could not be followed to all its ends. */
   | { readonly verdict: "holds"; readonly trace: Trace; readonly isEndUnjudged?: true }
   /** `misfit`: for a refinement, the last step as the abstract model sees it. */
   | { readonly verdict: "violated"; readonly trace: Trace; readonly misfit?: Misfit }
@@ -26,8 +26,16 @@ type Claim = { readonly property: string; readonly kind: string };
 /**
  * Follows `trace` through `system`, and checks whether `property` still breaks. The trace of a violation ends where it first does,
  * which for a `quiescent` property may be after further steps.
+ *
+ * @param until when to stop looking for such steps, by `performance.now`
  */
-export function replay(system: System, trace: Trace, property: Claim, inTime: InTime = (work) => work()): ReplayResult {
+export function replay(
+  system: System,
+  trace: Trace,
+  property: Claim,
+  inTime: InTime = (work) => work(),
+  until: number = Number.POSITIVE_INFINITY,
+): ReplayResult {
   if (!isClaimed(system, property)) {
     return { verdict: "diverged", trace: [], reason: `there is no property ${property.property}.`, isClaimed: false };
   }
@@ -35,7 +43,7 @@ export function replay(system: System, trace: Trace, property: Claim, inTime: In
   const followed = trace.slice(0, states.length).map(({ action, state }) => ({ action, state }));
   if (reason !== null) return { verdict: "diverged", trace: followed, reason, isClaimed: true };
   const run = system.runs.find(({ name, kind }) => name === property.property && kind === property.kind);
-  if (run === undefined) return inTime(() => judgeEach(system, property, states, followed));
+  if (run === undefined) return inTime(() => judgeEach(system, property, states, followed, until));
   const verdict = judgeInRun(system, run, states, inTime);
   if (verdict !== "unreached") return { verdict, trace: followed };
   return {
@@ -74,7 +82,13 @@ function followAll(
 }
 
 /** Judges each state or step, since an edit may make a property break before the end and hold there. */
-function judgeEach(system: System, claim: Claim, states: readonly Successor[], trace: Trace): ReplayResult {
+function judgeEach(
+  system: System,
+  claim: Claim,
+  states: readonly Successor[],
+  trace: Trace,
+  until: number,
+): ReplayResult {
   const { property, kind } = claim;
   for (const [index, state] of states.entries()) {
     const isInitial = index === 0;
@@ -93,8 +107,9 @@ function judgeEach(system: System, claim: Claim, states: readonly Successor[], t
     if (breaks(system, claim)) return { verdict: "violated", trace: trace.slice(0, index + 1) };
   }
   const last = states.at(-1);
-  const more = kind === "quiescent" && last !== undefined ? laterEnd(system, last, () => breaks(system, claim)) : null;
-  if (more === "too far") return { verdict: "holds", trace, isEndUnjudged: true };
+  const more =
+    kind === "quiescent" && last !== undefined ? laterEnd(system, last, () => breaks(system, claim), until) : null;
+  if (more === "unjudged") return { verdict: "holds", trace, isEndUnjudged: true };
   return more === null ? { verdict: "holds", trace } : { verdict: "violated", trace: [...trace, ...more] };
 }
 

@@ -127,6 +127,9 @@ function unbrokenNotes({ properties }: RunResult, property: string | undefined):
     .map(({ name }) => `.not.toHold() passes without a counterexample, only since ${name} is never reached.`);
 }
 
+/** For following a run beyond its steps. vitest ends a test after five seconds. */
+const LATER_END_MILLISECONDS = 3_000;
+
 /**
  * Whether the bug of a counterexample is gone: its property holds after each of these steps; or, if the code no longer allows them,
  * in all states that are as near.
@@ -144,10 +147,14 @@ export async function toSurvive(
   const system = systemOf(subject);
   if (!isClaimed(system, { property, kind })) throw new TypeError(absenceText(subject, property, kind));
   if (!isAboutRuns(kind)) {
-    const replayed = (path: Trace): ReplayResult => replay(system, path, { property, kind });
+    const replayed = (path: Trace, until: number): ReplayResult =>
+      replay(system, path, { property, kind }, undefined, until);
     const joined: Trace[] = [];
-    const replays = pathsAlong(system, steps, (beginning) => joined.push(beginning)).map(replayed);
-    for (const { verdict, trace } of [...replays, ...joined.map(replayed)]) {
+    const paths = pathsAlong(system, steps, (beginning) => joined.push(beginning));
+    const until = performance.now() + LATER_END_MILLISECONDS;
+    const replays = paths.map((path) => replayed(path, until));
+    // From the end of a beginning, only the named steps count.
+    for (const { verdict, trace } of [...replays, ...joined.map((beginning) => replayed(beginning, 0))]) {
       if (verdict !== "violated") continue;
       const text = `${property} still breaks at the end of these steps:\n\n${traceText(trace)}`;
       return { pass: false, message: () => text };

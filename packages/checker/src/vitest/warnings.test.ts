@@ -94,3 +94,33 @@ test.each([
   });
   expect(warnings).toEqual(names.map((name) => expect.stringContaining(`only since ${name} is never reached`)));
 });
+
+/** Both ways of `pick` join. The run ends well with `end`, and badly with `other`. */
+const joining = (options: object = {}) =>
+  model(
+    { at: value(0), way: value(0) },
+    {
+      actions: (action) => ({
+        pick: action(({ at }) => (at === 0 ? [1, 2].map((way) => ({ at: 1, way })) : undefined)),
+        go: action(({ at }) => (at === 1 || at === 2 ? { at: at + 1, way: 0 } : undefined)),
+        end: action(({ at }) => (at === 3 ? { at: 4 } : undefined)),
+        other: action(({ at }) => (at === 3 ? { at: 9 } : undefined)),
+      }),
+      quiescent: { done: ({ at }) => at === 4 },
+      ...options,
+    },
+  );
+
+test("toSurvive follows a run that goes on after its steps, and warns if it can't", async () => {
+  // A busy machine must not use up the time for that.
+  const now = vi.spyOn(performance, "now").mockReturnValue(1);
+  onTestFinished(() => now.mockRestore());
+  const after = (...more: string[]) =>
+    ({ property: "done", kind: "quiescent", steps: ["pick", "go", "go", ...more] }) as const;
+  expect(await warningsOf(() => toSurvive.call({}, joining(), after("end")))).toEqual([]);
+  expect((await toSurvive.call({}, joining(), after())).pass).toBe(false);
+  const cut = joining({ constraint: ({ at }: { at: number }) => at < 9 });
+  expect(await warningsOf(() => toSurvive.call({}, cut, after()))).toEqual([
+    expect.stringContaining("done was not tested at all its ends"),
+  ]);
+});
