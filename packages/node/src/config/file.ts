@@ -54,6 +54,8 @@ export function readConfigFile(path: string): {
   readonly problems: readonly string[];
   /** Absent if there is none. */
   readonly warnings?: readonly string[];
+  /** The keys without a value, which count as not given. Absent if there is none. */
+  readonly blank?: readonly Given[];
 } {
   const { data, document } = parse(path, read(path));
   const content = file.safeParse(data);
@@ -63,13 +65,18 @@ export function readConfigFile(path: string): {
     throw new ConfigError([`${path} has to be a mapping from flags to their values${key}, such as "name: a".`]);
   }
   const given: Given[] = [];
+  const blank: Given[] = [];
   const problems: string[] = [];
   const warnings = document.warnings.map(
     ({ message }) => `${path} may not mean what it says: ${message.split(":\n")[0]}.`,
   );
   const add = (key: string, name: FlagName, value: Entry): void => {
-    if (value === null) return;
-    const [text, label] = [textOf(value), `${key} in ${path}`];
+    const label = `${key} in ${path}`;
+    if (value === null) {
+      blank.push({ name, text: "", label });
+      return;
+    }
+    const text = textOf(value);
     const earlier = given.find((one) => one.name === name && one.text !== text);
     if (earlier !== undefined)
       warnings.push(`${earlier.label} is ignored, since ${key} is "${text}". Remove one of them.`);
@@ -93,7 +100,8 @@ export function readConfigFile(path: string): {
       }
     }
   }
-  return { given, problems, ...(warnings.length === 0 ? {} : { warnings }) };
+  if (Object.keys(content.data).length === 0) warnings.push(`${path} has no settings.`);
+  return { given, problems, ...(warnings.length === 0 ? {} : { warnings }), ...(blank.length === 0 ? {} : { blank }) };
 }
 
 function read(path: string): string {

@@ -8,7 +8,7 @@ import type { FlagValues } from "./flag-values.ts";
 import { FLAG_NAMES, FLAGS, variableOf } from "./flags.ts";
 import type { FlagName } from "./flags.ts";
 import type { Given } from "./given.ts";
-import { lostFlags, lostOrigins } from "./lost-settings.ts";
+import { emptySettings, lostFlags, lostOrigins } from "./lost-settings.ts";
 import type { NodeOptions } from "./options.ts";
 import { optionsOf } from "./resolve.ts";
 import { didYouMean } from "@quorate/core/words";
@@ -59,11 +59,10 @@ export function loadOptions(sources: Sources): { readonly options: NodeOptions; 
     );
   for (const problem of together) if (!isAbout(problem, unreadable, label)) problems.push(problem);
   if (resolved === null || problems.length > 0) throw new ConfigError(problems);
-  const isDirEmpty = sources.flags.get("data-dir")?.trim() === "";
+  const blank = (file.blank ?? []).filter(({ name }) => !given.has(name));
   const warnings = [
     ...(file.warnings ?? []),
-    // Usually from a shell's variable that is not set.
-    ...(isDirEmpty ? [`--data-dir is empty, so the data are in ${resolved.dataDir}.`] : []),
+    ...emptySettings([...given.values(), ...blank], resolved),
     ...(sources.configFile === "" ? ["--config-file is empty, so no file is read."] : []),
     ...lostFlags(sources.flags),
     ...lostOrigins(values.cors, label("cors")),

@@ -1,4 +1,7 @@
-import { expect, test } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 import type { FlagName } from "./flags.ts";
 import { loadOptions } from "./load.ts";
 import type { Sources } from "./load.ts";
@@ -27,6 +30,23 @@ test.for(["trusted-ca-file", "peer-trusted-ca-file", "peer-cert-allowed-cn", "pe
     expect(warningsOf([[name, ""]])).toEqual([`--${name} is empty, so this check of certificates is off.`]);
   },
 );
+
+const TLS = "listen-client-urls: https://127.0.0.1:1\ncert-file: a.crt\nkey-file: a.key\n";
+
+test.for([
+  ["data-dir:", ["data-dir in FILE is empty, so the data are in default.quorate."]],
+  [`initial-cluster: ""`, ["initial-cluster in FILE is empty, so a new member is a cluster of its own."]],
+  [`${TLS}trusted-ca-file:`, ["trusted-ca-file in FILE is empty, so this check of certificates is off."]],
+  [`${TLS}peer-trusted-ca-file:`, []],
+  ["# nothing", ["FILE has no settings."]],
+] as const)("a file with %j gets %j", ([text, warnings]) => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const configFile = join(folder, "member.yaml");
+  writeFileSync(configFile, text);
+  expect(warningsOf([], { configFile }).map((warning) => warning.replace(configFile, "FILE"))).toEqual(warnings);
+  expect(warningsOf([["data-dir", "given"]], { configFile }).join()).not.toContain("data-dir");
+});
 
 test("an empty --config-file gets a warning, unlike an empty variable", () => {
   expect(warningsOf([], { configFile: "" })).toEqual(["--config-file is empty, so no file is read."]);

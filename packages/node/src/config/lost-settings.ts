@@ -2,19 +2,34 @@
 
 import { isFlagName } from "./flags.ts";
 import type { FlagName } from "./flags.ts";
+import type { Given } from "./given.ts";
+import type { NodeOptions } from "./options.ts";
 
 /** Without these a member still runs, and lets more others connect. */
-const CHECKS: ReadonlySet<FlagName> = new Set([
-  "trusted-ca-file",
-  "peer-trusted-ca-file",
-  "peer-cert-allowed-cn",
-  "peer-cert-allowed-hostname",
-]);
+const CHECKS: Partial<Readonly<Record<FlagName, "clientTls" | "peerTls">>> = {
+  "trusted-ca-file": "clientTls",
+  "peer-trusted-ca-file": "peerTls",
+  "peer-cert-allowed-cn": "peerTls",
+  "peer-cert-allowed-hostname": "peerTls",
+};
 
-/** If a shell's variable is not set, a flag is empty, or without quotes takes the next flag as its value. */
+/** A variable of a shell or a template that is not set leaves a flag or a key empty. */
+export function emptySettings(settings: readonly Given[], options: NodeOptions): readonly string[] {
+  return settings
+    .filter(({ text }) => text.trim() === "")
+    .flatMap(({ name, label }) => {
+      if (name === "data-dir") return [`${label} is empty, so the data are in ${options.dataDir}.`];
+      if (name === "initial-cluster") return [`${label} is empty, so a new member is a cluster of its own.`];
+      const side = CHECKS[name];
+      // etcd's sample file has such keys, also for those who use no TLS.
+      const isMeant = side !== undefined && (label === `--${name}` || options[side] !== null);
+      return isMeant ? [`${label} is empty, so this check of certificates is off.`] : [];
+    });
+}
+
+/** Without quotes, such a flag takes the next flag as its value. */
 export function lostFlags(flags: ReadonlyMap<FlagName, string>): readonly string[] {
   return [...flags].flatMap(([name, text]) => {
-    if (CHECKS.has(name) && text.trim() === "") return [`--${name} is empty, so this check of certificates is off.`];
     const [, next = ""] = /^--([^=]+)/.exec(text) ?? [];
     if (!isFlagName(next) && next !== "config-file") return [];
     return [`--${name} has taken "${text}" as its value, so that flag has no effect. Give --${name} a value.`];
