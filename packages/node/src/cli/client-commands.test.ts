@@ -346,7 +346,7 @@ describe("snapshot", () => {
 
   test("is saved completely, and the command prints its content", async () => {
     const sent = await pieces();
-    const { endpoint } = await stub({}, sent);
+    const { endpoint } = await stub({ Status: () => statusOf("10", b.ID), Range: () => ({ header }) }, sent);
     const file = join(folder, "whole");
     const isFlushed = watchFlushes();
     expect(await snapshotSaveCommand(to(endpoint), file)).toBe(EXIT.ok);
@@ -373,6 +373,10 @@ describe("snapshot", () => {
     const file = join(folder, "broken");
     expect((await failure(snapshotSaveCommand(to(endpoint), file))).message).toContain(message);
     expect(readdirSync(folder).filter((name) => name.startsWith("broken"))).toEqual([]);
+  });
+
+  test("does not go to a file named -", async () => {
+    expect((await failure(snapshotSaveCommand(to(NOBODY), "-"))).exitCode).toBe(EXIT.usage);
   });
 
   test("a changed byte is detected", async () => {

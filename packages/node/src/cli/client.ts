@@ -25,7 +25,7 @@ export type Connection = {
   readonly commandMs: number;
 };
 
-type Service = "Cluster" | "Maintenance" | "Operator";
+type Service = "Cluster" | "KV" | "Maintenance" | "Operator";
 
 export type Call<T> = {
   readonly service: Service;
@@ -100,7 +100,7 @@ export class MemberClient {
   #isClosed = false;
 
   constructor(endpoint: string, connection: Connection) {
-    this.endpoint = endpoint.replace(/^https?:\/\//, "");
+    this.endpoint = withoutScheme(endpoint);
     this.#connection = connection;
     this.#credentials = credentialsFor(endpoint, connection);
     const { host } = addressOf(`http://${this.endpoint}`);
@@ -257,6 +257,10 @@ export async function withMember<T>(
   } finally {
     member.close();
   }
+}
+
+export function withoutScheme(endpoint: string): string {
+  return endpoint.replace(/^https?:\/\//, "");
 }
 
 /** gRPC can't wait longer than one of Node's timers, except without a limit. */

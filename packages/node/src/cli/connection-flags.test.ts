@@ -24,6 +24,13 @@ test("an empty variable counts as unset, unlike an empty flag", () => {
   expect(read().caFile).toBe("ca.pem");
 });
 
+test("a flag is not the value of another one", () => {
+  const command = addConnectionFlags(new Command())
+    .option("--learner")
+    .parse(["--cacert", "--learner"], { from: "user" });
+  expect(() => connectionOf(command)).toThrow("--cacert needs a value, but the flag --learner follows it.");
+});
+
 test("a scheme in capitals is read in lower case, which decides on TLS", () => {
   expect(endpointsOf("HTTPS://A:1,Http://b:1,HTTP:1")).toEqual(["https://A:1", "http://b:1", "HTTP:1"]);
 });

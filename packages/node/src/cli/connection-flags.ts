@@ -39,7 +39,7 @@ export function addConnectionFlags(command: Command): Command {
 /** @throws UserError with all errors in these flags */
 export function connectionOf(command: Command): Connection {
   const read = options.parse(valuesOf(command));
-  const problems = [...unknownWords(command)];
+  const problems = [...unknownWords(command), ...swallowedFlags(command)];
   const endpoints = read.endpoints
     .split(",")
     .map((endpoint) => endpoint.trim().replace(/\/$/, ""))
@@ -88,6 +88,15 @@ function durationOf(flag: string, text: string, problems: string[]): number {
   if (ms !== null && ms > 0) return ms;
   problems.push(`${flag} is "${text}". It must be a time such as 500ms, 5s or 1m.`);
   return 0;
+}
+
+/** After a shell's variable that is not set, a flag takes the next flag as its value. */
+function swallowedFlags(command: Command): readonly string[] {
+  return command.options.flatMap((option) => {
+    const value: unknown = command.getOptionValue(option.attributeName());
+    const isFlag = typeof value === "string" && command.options.some(({ long }) => long === value.split("=")[0]);
+    return isFlag ? [`${option.long} needs a value, but the flag ${value} follows it.`] : [];
+  });
 }
 
 /** Unknown flags, or else surplus words. */

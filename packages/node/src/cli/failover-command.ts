@@ -8,9 +8,11 @@ import { failover, NO_ID } from "./messages.ts";
 import { nextCommand } from "./next-command.ts";
 import { askEndpoints, findMembers, isLeader } from "./status-command.ts";
 import type { Found } from "./status-command.ts";
+import { demandOneCluster } from "./survey.ts";
 
 /** Asks the reachable member with the most entries. Refuses while the leader answers, unless `isForced`. */
 export async function failoverCommand(connection: Connection, isForced: boolean): Promise<ExitCode> {
+  await demandOneCluster(connection);
   const found = await findEvenWithoutData(connection);
   const leader = found.find(isLeader);
   const others = found.filter((one) => one.status !== null && one !== leader);

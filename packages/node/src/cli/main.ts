@@ -8,6 +8,7 @@ import { addClusterCommand } from "./cluster-flags.ts";
 import { addConnectionFlags, connectionOf } from "./connection-flags.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
+import { warnOfRepeatedFlags } from "./repeated-flags.ts";
 import { RESTORE_FLAGS } from "./restore-flags.ts";
 import type { Start } from "./serve-command.ts";
 import { addServeFlags, serveWords } from "./serve-flags.ts";
@@ -187,6 +188,8 @@ program
   .action(async (file: string, options: Json) =>
     finish(await (await import("./recording-command.ts")).recordingCommand(file, isJson(options))),
   );
+
+warnOfRepeatedFlags(program);
 
 // Reports an unknown command by its name; commander would only say that there are too many arguments.
 program.allowExcessArguments().action((_options, { args: [word] }: Command) => {

@@ -12,6 +12,7 @@ import { memberAdd, memberPromote, memberRemove, memberUpdate, moveLeader } from
 import type { MemberRow } from "./messages.ts";
 import { nextCommand, quoted } from "./next-command.ts";
 import { findMembers, isLeader } from "./status-command.ts";
+import { demandOneCluster } from "./survey.ts";
 import { table } from "./table.ts";
 
 export async function memberListCommand(connection: Connection, isJson: boolean): Promise<ExitCode> {
@@ -46,6 +47,7 @@ export async function memberAddCommand(
 ): Promise<ExitCode> {
   demandName(name);
   const urls = readUrls(peerUrls);
+  await demandOneCluster(connection);
   const { header, member, members } = await withAnyMember(connection, async (client) => {
     try {
       return await client.call(memberAdd(urls, isLearner));
@@ -108,6 +110,7 @@ export async function memberPromoteCommand(connection: Connection, word: string)
 
 /** Only the leader can transfer leadership, so the command finds it first. */
 export async function moveLeaderCommand(connection: Connection, word: string): Promise<ExitCode> {
+  await demandOneCluster(connection);
   const found = await findMembers(connection);
   const to = memberCalled(
     word,
@@ -140,6 +143,7 @@ async function change(
   word: string,
   how: (client: MemberClient, member: MemberRow) => Promise<string>,
 ): Promise<ExitCode> {
+  await demandOneCluster(connection);
   print(
     await withAnyMember(connection, async (client) => {
       const { members } = await listMembers(client);

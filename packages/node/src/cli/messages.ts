@@ -94,6 +94,11 @@ export function memberStatus(): Call<StatusRow> {
   return call("Maintenance", "Status", {}, status);
 }
 
+/** Is answered once the member has all writes that were acknowledged before. */
+export function linearizableRead(): Call<unknown> {
+  return call("KV", "Range", { key: Buffer.of(0), count_only: true }, z.unknown());
+}
+
 export function moveLeader(hex: string): Call<unknown> {
   return call("Maintenance", "MoveLeader", { targetID: wire(hex) }, z.unknown());
 }

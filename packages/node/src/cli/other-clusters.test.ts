@@ -63,3 +63,39 @@ test("other commands end too while an attempt to connect goes on, whether they s
     stderr: expect.stringContaining("--endpoints"),
   });
 });
+
+test.for([
+  "member remove a",
+  "member add d --peer-urls http://127.0.0.1:1",
+  "move-leader a",
+  "failover",
+  "snapshot save backup",
+])("%s does nothing with the endpoints of two clusters", async (words) => {
+  const endpoints = [await memberOf("1"), await memberOf("2")];
+  const { code, stderr } = await workplace.quorate(
+    ...words.split(" "),
+    "--dial-timeout",
+    "1h",
+    "--endpoints",
+    endpoints.join(","),
+  );
+  expect([code, stderr]).toEqual([EXIT.usage, expect.stringContaining(`0000000000000002: ${endpoints[1]}`)]);
+});
+
+test("of two --endpoints the last counts, with a warning", async () => {
+  const [first, last] = [await memberOf("1"), await memberOf("2")];
+  const { stdout, stderr } = await workplace.quorate(
+    "member",
+    "list",
+    "--dial-timeout",
+    "1h",
+    "--endpoints",
+    first,
+    "--endpoints",
+    last,
+  );
+  expect([stdout, stderr]).toEqual([
+    expect.stringContaining(last),
+    `quorate: warning: only the last --endpoints counts, so "${first}" is ignored.\n`,
+  ]);
+});

@@ -5,19 +5,24 @@ import { lstatSync, rmSync } from "node:fs";
 import { link, open, rename, rm } from "node:fs/promises";
 import { constants } from "node:os";
 import { keyCountOf } from "../store/index.ts";
-import { NoDataError, NoLeaderError, withAnyMember } from "./client.ts";
+import { backupSources } from "./backup-sources.ts";
+import { NoDataError, NoLeaderError, withAnyMember, withoutScheme } from "./client.ts";
 import type { Connection } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { flushName } from "../folders.ts";
 import { snapshot } from "./messages.ts";
+import { nextCommand } from "./next-command.ts";
 import { Progress } from "./progress.ts";
 import { withSnapshot } from "./snapshot-content.ts";
 import { readableSize, table } from "./table.ts";
 
 /** Saves one member's snapshot in `file`. It never leaves a part of one there. */
 export async function snapshotSaveCommand(connection: Connection, file: string): Promise<ExitCode> {
+  if (file === "-")
+    throw new UserError(EXIT.usage, "a snapshot can't go to standard output, since it is checked first. Name a file.");
   demandNew(file);
+  const { endpoints, current } = await backupSources(connection);
   // Another command may save in the same file at the same time, for example a scheduled one.
   const partial = `${file}.${randomUUID().slice(0, 8)}.part`;
   const progress = new Progress();
@@ -26,7 +31,7 @@ export async function snapshotSaveCommand(connection: Connection, file: string):
     rmSync(partial, { force: true });
     process.exit(128 + constants.signals[signal]);
   };
-  const endpoint = await withAnyMember(connection, async (member) => {
+  const endpoint = await withAnyMember({ ...connection, endpoints }, async (member) => {
     process.on("SIGINT", onSignal).on("SIGTERM", onSignal);
     try {
       await receive(member.stream(snapshot()), partial, progress);
@@ -44,6 +49,11 @@ export async function snapshotSaveCommand(connection: Connection, file: string):
     throw isSystemError(error) ? new UserError(EXIT.storage, `${file} can't be written: ${error.message}.`) : error;
   });
   process.stdout.write(`Snapshot of ${endpoint} saved at ${file}\n`);
+  if (current === null || endpoint !== withoutScheme(current)) {
+    process.stderr.write(
+      `quorate: warning: the snapshot may lack writes, since ${endpoint} could not show that it is up to date. \`${nextCommand("status", connection)}\` shows the members.\n`,
+    );
+  }
   return EXIT.ok;
 }
 

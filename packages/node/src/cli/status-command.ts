@@ -3,7 +3,7 @@
 import { listMembers } from "./member-list.ts";
 import { memberStatus, NO_ID } from "./messages.ts";
 import type { MemberRow, StatusRow } from "./messages.ts";
-import { UnreachableError, withAnyMember, withMember } from "./client.ts";
+import { UnreachableError, withAnyMember, withMember, withoutScheme } from "./client.ts";
 import type { Connection } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
@@ -123,7 +123,7 @@ function shownEndpoint({ endpoint, member }: Found): string {
 function tableOf(found: readonly Found[]): string {
   const rows = found.map((one) => {
     const { member, status, problem } = one;
-    const head = [member.name, shownEndpoint(one).replace(/^https?:\/\//, ""), member.ID];
+    const head = [member.name, withoutScheme(shownEndpoint(one)), member.ID];
     const learner = String(member.isLearner);
     if (status === null) return [...head, "", "", "", learner, "", "", "", problem ?? ""];
     const { version, dbSize, raftTerm, raftIndex, raftAppliedIndex, errors } = status;

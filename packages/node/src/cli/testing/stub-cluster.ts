@@ -14,7 +14,7 @@ export type Stub = { readonly endpoint: string; readonly asked: readonly (readon
 export async function startStub(answers: Answers, pieces: readonly object[] = []): Promise<Stub> {
   const asked: (readonly [string, object])[] = [];
   const server = new Server();
-  const { Cluster, Maintenance } = loadDefinition();
+  const { Cluster, KV, Maintenance } = loadDefinition();
   const unary = (name: string) => [
     name,
     (call: ServerUnaryCall<Readonly<Record<string, unknown>>, object>, respond: sendUnaryData<object>): void => {
@@ -27,6 +27,7 @@ export async function startStub(answers: Answers, pieces: readonly object[] = []
   ];
   const handlers = (definition: object) => Object.fromEntries(Object.keys(definition).map(unary));
   server.addService(Cluster, handlers(Cluster));
+  server.addService(KV, handlers(KV));
   server.addService(Maintenance, {
     ...handlers(Maintenance),
     Snapshot: (stream: ServerWritableStream<object, object>) => {
