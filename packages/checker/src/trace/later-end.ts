@@ -2,11 +2,12 @@
 
 import { Quiescence } from "../engine/quiescence.ts";
 import type { System } from "../engine/system.ts";
+import type { InTime } from "../liveness/replay.ts";
 import { enter, successorsOf } from "./trace.ts";
 import type { Successor, Trace, TraceStep } from "./trace.ts";
 
 /** A replay should be quick, even if the model is far too large for a search. */
-const STATES_MAX = 10_000;
+const STATES_MAX = 1_000;
 
 export function unjudgedEndText(property: string): string {
   return `the run now goes on, and ${property} was not tested at all its ends: some are too far away, or beyond the constraint.`;
@@ -18,35 +19,39 @@ type Reached = { readonly state: Successor; readonly before: Reached | null };
  * The steps from `last` to the nearest quiescent state that is broken. Null if there is none, or if runs still end in `last`.
  *
  * @param isBroken judges the system's current state
- * @param until when to give up, by `performance.now`
  */
 export function laterEnd(
   system: System,
   last: Successor,
   isBroken: () => boolean,
-  until: number,
+  inTime: InTime,
 ): Trace | "unjudged" | null {
   enter(system, last);
-  if (new Quiescence(system).isHere()) return null;
+  if (inTime(() => new Quiescence(system).isHere())) return null;
   const reached = new Map<string, Reached>([[keyOf(last), { state: last, before: null }]]);
-  let isCut = false;
-  // A map's loop also visits what is added during it.
-  for (const before of reached.values()) {
-    if (reached.size > STATES_MAX || performance.now() >= until) return "unjudged";
+  const excluded = new Set<string>();
+  const brokenAfter = (before: Reached): Reached | null => {
     enter(system, before.state);
     for (const state of successorsOf(system, false)) {
       if (reached.has(keyOf(state))) continue;
       Object.assign(system.to, { words: state.words, at: 0, length: state.length });
       if (system.constraint?.test() === false) {
-        isCut = true;
+        excluded.add(keyOf(state));
         continue;
       }
       enter(system, state);
-      if (isBroken()) return stepsTo(system, { state, before });
+      if (isBroken()) return { state, before };
       reached.set(keyOf(state), { state, before });
     }
+    return null;
+  };
+  // A map's loop also visits what is added during it.
+  for (const before of reached.values()) {
+    if (reached.size > STATES_MAX) return "unjudged";
+    const end = inTime(() => brokenAfter(before));
+    if (end !== null) return stepsTo(system, end);
   }
-  return isCut ? "unjudged" : null;
+  return excluded.size > 0 ? "unjudged" : null;
 }
 
 function keyOf({ lo, hi }: Successor): string {

@@ -92,7 +92,7 @@ test.each<readonly [string, number, (n: number) => boolean, object, number]>([
   ["ends well", 5, (n) => n === 5, { verdict: "holds" }, 4],
   ["is cut by the constraint", 8, () => false, { verdict: "holds", isEndUnjudged: true }, 4],
   ["ends as badly much later", 900, () => false, { verdict: "violated" }, 901],
-  ["is too long to follow", 20_000, () => false, { verdict: "holds", isEndUnjudged: true }, 4],
+  ["is too long to follow", 2_000, () => false, { verdict: "holds", isEndUnjudged: true }, 4],
 ])("quiescent: a run that now goes on, and %s", async (_, last, isDone, result, states) => {
   const { options, ...rest } = counter({ last, bound: Infinity });
   const longer: Model = {
@@ -113,12 +113,13 @@ test.each<readonly [string, number, (n: number) => boolean, object, number]>([
 });
 
 test("quiescent: a run that still ends well is not followed through further faults", async () => {
-  const subject = (never: object) => greeters({}, { faults: { crashRecovery: 1 }, quiescent: { ...never } });
-  const before = (await run(subject({ never: () => false }))).properties.find(({ verdict }) => verdict === "violated");
-  const after = systemOf(subject({ never: () => true }));
-  // With no time, any attempt to go on leaves the end unjudged.
-  const result = replay(after, before?.trace ?? [], { property: "never", kind: "quiescent" }, undefined, 0);
-  expect(result).toEqual({ verdict: "holds", trace: before?.trace });
+  const subject = (options: Options) => greeters({}, { faults: { crashStop: 1 }, ...options });
+  const { properties } = await run(subject({ quiescent: { done: (s) => s.nodes.some(({ up }) => !up) } }));
+  const trace = properties.find(({ verdict }) => verdict === "violated")?.trace ?? [];
+  const after = subject({ quiescent: { done: (s) => s.nodes.every(({ up }) => up) } });
+  expect((await run(after)).verdict).toBe("violated");
+  expect(replay(systemOf(after), trace, { property: "done", kind: "quiescent" })).toEqual({ verdict: "holds", trace });
+  expect(trace).not.toEqual([]);
 });
 
 const small = { bound: 2 };

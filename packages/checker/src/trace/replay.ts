@@ -27,14 +27,14 @@ type Claim = { readonly property: string; readonly kind: string };
  * Follows `trace` through `system`, and checks whether `property` still breaks. The trace of a violation ends where it first does,
  * which for a `quiescent` property may be after further steps.
  *
- * @param until when to stop looking for such steps, by `performance.now`
+ * @param isWholeRun false for the beginning of a longer trace, which is not followed further
  */
 export function replay(
   system: System,
   trace: Trace,
   property: Claim,
   inTime: InTime = (work) => work(),
-  until: number = Number.POSITIVE_INFINITY,
+  isWholeRun = true,
 ): ReplayResult {
   if (!isClaimed(system, property)) {
     return { verdict: "diverged", trace: [], reason: `there is no property ${property.property}.`, isClaimed: false };
@@ -43,7 +43,12 @@ export function replay(
   const followed = trace.slice(0, states.length).map(({ action, state }) => ({ action, state }));
   if (reason !== null) return { verdict: "diverged", trace: followed, reason, isClaimed: true };
   const run = system.runs.find(({ name, kind }) => name === property.property && kind === property.kind);
-  if (run === undefined) return inTime(() => judgeEach(system, property, states, followed, until));
+  if (run === undefined) {
+    const result = inTime(() => judgeEach(system, property, states, followed));
+    const last = states.at(-1);
+    const mayGoOn = isWholeRun && property.kind === "quiescent" && result.verdict === "holds";
+    return mayGoOn && last !== undefined ? judgeLaterEnd(system, property, last, followed, inTime) : result;
+  }
   const verdict = judgeInRun(system, run, states, inTime);
   if (verdict !== "unreached") return { verdict, trace: followed };
   return {
@@ -82,13 +87,7 @@ function followAll(
 }
 
 /** Judges each state or step, since an edit may make a property break before the end and hold there. */
-function judgeEach(
-  system: System,
-  claim: Claim,
-  states: readonly Successor[],
-  trace: Trace,
-  until: number,
-): ReplayResult {
+function judgeEach(system: System, claim: Claim, states: readonly Successor[], trace: Trace): ReplayResult {
   const { property, kind } = claim;
   for (const [index, state] of states.entries()) {
     const isInitial = index === 0;
@@ -106,9 +105,12 @@ function judgeEach(
     if (kind === "step" && isInitial) continue;
     if (breaks(system, claim)) return { verdict: "violated", trace: trace.slice(0, index + 1) };
   }
-  const last = states.at(-1);
-  const more =
-    kind === "quiescent" && last !== undefined ? laterEnd(system, last, () => breaks(system, claim), until) : null;
+  return { verdict: "holds", trace };
+}
+
+/** For a `quiescent` property that holds all along a trace, perhaps only since the run no longer ends there. */
+function judgeLaterEnd(system: System, claim: Claim, last: Successor, trace: Trace, inTime: InTime): ReplayResult {
+  const more = laterEnd(system, last, () => breaks(system, claim), inTime);
   if (more === "unjudged") return { verdict: "holds", trace, isEndUnjudged: true };
   return more === null ? { verdict: "holds", trace } : { verdict: "violated", trace: [...trace, ...more] };
 }

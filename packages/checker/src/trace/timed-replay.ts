@@ -20,14 +20,12 @@ export function replayInTime(
   callMilliseconds: number = CALL_MILLISECONDS_MAX,
 ): ReplayResult {
   const milliseconds = callMilliseconds + trace.length * STEP_MILLISECONDS;
-  const inTime = <T>(work: () => T): T => {
+  return replay(system, trace, origin, <T>(work: () => T): T => {
     const results: T[] = [];
     const late = latenessOf(milliseconds, () => results.push(work()), blame);
     if (late !== null) throw new UserError(EXIT.evaluation, `${origin.spec}: ${late}.`);
     return results[0] as T;
-  };
-  // Many quick steps beyond the trace must not look like one call that never returns.
-  return replay(system, trace, origin, inTime, performance.now() + callMilliseconds / 3);
+  });
 }
 
 function blame(): string {

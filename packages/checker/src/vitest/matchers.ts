@@ -127,9 +127,6 @@ function unbrokenNotes({ properties }: RunResult, property: string | undefined):
     .map(({ name }) => `.not.toHold() passes without a counterexample, only since ${name} is never reached.`);
 }
 
-/** For following a run beyond its steps. vitest ends a test after five seconds. */
-const LATER_END_MILLISECONDS = 3_000;
-
 /**
  * Whether the bug of a counterexample is gone: its property holds after each of these steps; or, if the code no longer allows them,
  * in all states that are as near.
@@ -147,14 +144,13 @@ export async function toSurvive(
   const system = systemOf(subject);
   if (!isClaimed(system, { property, kind })) throw new TypeError(absenceText(subject, property, kind));
   if (!isAboutRuns(kind)) {
-    const replayed = (path: Trace, until: number): ReplayResult =>
-      replay(system, path, { property, kind }, undefined, until);
+    const replayed = (path: Trace, isWholeRun: boolean): ReplayResult =>
+      replay(system, path, { property, kind }, undefined, isWholeRun);
     const joined: Trace[] = [];
-    const paths = pathsAlong(system, steps, (beginning) => joined.push(beginning));
-    const until = performance.now() + LATER_END_MILLISECONDS;
-    const replays = paths.map((path) => replayed(path, until));
-    // From the end of a beginning, only the named steps count.
-    for (const { verdict, trace } of [...replays, ...joined.map((beginning) => replayed(beginning, 0))]) {
+    const replays = pathsAlong(system, steps, (beginning) => joined.push(beginning)).map((path) =>
+      replayed(path, true),
+    );
+    for (const { verdict, trace } of [...replays, ...joined.map((beginning) => replayed(beginning, false))]) {
       if (verdict !== "violated") continue;
       const text = `${property} still breaks at the end of these steps:\n\n${traceText(trace)}`;
       return { pass: false, message: () => text };

@@ -112,9 +112,6 @@ const joining = (options: object = {}) =>
   );
 
 test("toSurvive follows a run that goes on after its steps, and warns if it can't", async () => {
-  // A busy machine must not use up the time for that.
-  const now = vi.spyOn(performance, "now").mockReturnValue(1);
-  onTestFinished(() => now.mockRestore());
   const after = (...more: string[]) =>
     ({ property: "done", kind: "quiescent", steps: ["pick", "go", "go", ...more] }) as const;
   expect(await warningsOf(() => toSurvive.call({}, joining(), after("end")))).toEqual([]);
