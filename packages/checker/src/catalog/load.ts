@@ -37,8 +37,9 @@ async function warnOfDuplicates(file: string): Promise<void> {
   if (!isMainThread || (await isShipped(file))) return;
   const files = [...new Set([realpathSync(file), ...seenFiles()]).difference(examined)];
   for (const other of files) examined.add(other);
-  // Some names are made up by tsx.
-  for (const sentence of files.length === 0 ? [] : await duplicateKeysIn(files.filter(existsSync)))
+  if (files.length === 0) return;
+  // Some names are made up by tsx. A spec may run although esbuild can't.
+  for (const sentence of await duplicateKeysIn(files.filter(existsSync)).catch(() => []))
     process.stderr.write(`quorate-check: warning: ${sentence}\n`);
 }
 
