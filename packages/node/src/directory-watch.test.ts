@@ -1,23 +1,26 @@
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { newRecord, readRecord, writeRecord } from "./admission/record.ts";
 import { DirectoryWatch } from "./directory-watch.ts";
 import { readIdentity, writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
-import { DATA_FILE, IDENTITY_FILE, JOURNAL_FILES } from "./storage/file-names.ts";
+import { DATA_FILE, IDENTITY_FILE, JOURNAL_FILES, RECORD_FILE } from "./storage/file-names.ts";
 
 const id = "00000000000000a1";
 const identity: Identity = { version: 1, protocol: "raft", clusterId: id, memberId: id, bootstrap: [], members: [] };
+const record = newRecord("admitted", "hash");
 
 function rig() {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));
   const [directory, elsewhere] = [join(folder, "data"), join(folder, "elsewhere")];
   writeIdentity(directory, identity);
+  writeRecord(directory, record);
   for (const file of [DATA_FILE, ...JOURNAL_FILES]) writeFileSync(join(directory, file), "");
   const log = { info: vi.fn(), warn: vi.fn() };
   vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
-  const watch = new DirectoryWatch({ directory, identity, log, place: () => elsewhere });
+  const watch = new DirectoryWatch({ directory, identity, record: () => record, log, place: () => elsewhere });
   onTestFinished(() => {
     watch.stop();
     vi.useRealTimers();
@@ -40,6 +43,37 @@ test("a deleted identity is written again, at the second look", async () => {
   expect(readIdentity(directory)).toBeNull();
   await look(3);
   expect([readIdentity(directory), watch.isAtRisk, log.warn.mock.calls.length]).toEqual([identity, false, 1]);
+});
+
+test("a deleted record is written again before the identity", async () => {
+  const { directory, look } = rig();
+  for (const file of [IDENTITY_FILE, RECORD_FILE]) rmSync(join(directory, file));
+  await look(2);
+  expect([readRecord(directory), readIdentity(directory)]).toEqual([record, null]);
+});
+
+test.each(["journal-0", "lock.mdb", IDENTITY_FILE])(
+  "%s is reported if it can't be opened, and not replaced",
+  async (file) => {
+    const { directory, watch, look } = rig();
+    rmSync(join(directory, file), { force: true });
+    symlinkSync(file, join(directory, file));
+    await look(3);
+    expect(watch.isAtRisk).toBe(true);
+  },
+);
+
+test("an identity that can't be written again is reported", async () => {
+  const { directory, watch, look } = rig();
+  rmSync(join(directory, IDENTITY_FILE));
+  mkdirSync(join(directory, `${IDENTITY_FILE}.new`));
+  await look(2);
+  expect(watch.isAtRisk).toBe(true);
+});
+
+test("a stopped watch looks no more, since another process may have the directory by then", () => {
+  rig().watch.stop();
+  expect(vi.getTimerCount()).toBe(0);
 });
 
 test("a renamed directory is reported once, with its new place, until it is back", async () => {

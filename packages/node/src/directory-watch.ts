@@ -6,16 +6,23 @@
 import { access, constants } from "node:fs/promises";
 import { join } from "node:path";
 import { errorText } from "@quorate/core/words";
+import { writeRecord } from "./admission/record.ts";
+import type { AdmissionRecord } from "./admission/record.ts";
 import type { PeerLog } from "./peers/index.ts";
 import { writeIdentity } from "./server/identity.ts";
 import type { Identity } from "./server/identity.ts";
-import { DATA_FILE, IDENTITY_FILE, JOURNAL_FILES } from "./storage/file-names.ts";
+import { DATA_FILE, IDENTITY_FILE, JOURNAL_FILES, READERS_FILE, RECORD_FILE } from "./storage/file-names.ts";
 
 const EVERY_MS = 5_000;
+
+/** The record comes before the identity, which without it would count as that of an earlier version's member. */
+const READ: readonly string[] = [RECORD_FILE, IDENTITY_FILE];
+const WRITTEN: readonly string[] = [DATA_FILE, ...JOURNAL_FILES, READERS_FILE];
 
 export type DirectoryWatchOptions = {
   readonly directory: string;
   readonly identity: Identity;
+  readonly record: () => AdmissionRecord;
   readonly log: Pick<PeerLog, "info" | "warn">;
   /** Where the open files are now. */
   readonly place: () => string;
@@ -41,7 +48,7 @@ export class DirectoryWatch {
 
   /** A fault counts once it is seen twice in a row: someone may be deleting the whole directory, and the member then ends. */
   async #look(): Promise<void> {
-    const { directory, identity, log, place } = this.#options;
+    const { directory, log, place } = this.#options;
     const [before, fault] = [this.#fault, await faultIn(directory)];
     if (this.#timer === null) return;
     this.#fault = fault;
@@ -51,20 +58,19 @@ export class DirectoryWatch {
       return;
     }
     if (fault.file !== before?.file) return;
+    if (fault.isMissing && (fault.file === RECORD_FILE || fault.file === IDENTITY_FILE)) this.#writeAgain(fault.file);
+    else if (fault.isMissing)
+      this.#warn(`${fault.reason}. The data are in ${place()}. Move them back, or change --data-dir.`);
+    else this.#warn(`${fault.reason}. Check the disk, and the rights of the member's user.`);
+  }
+
+  /** Only the running member still knows what these files had. */
+  #writeAgain(file: string): void {
+    const { directory, identity, record, log } = this.#options;
     try {
-      if (fault.file !== IDENTITY_FILE || !fault.isMissing) {
-        const remedy = fault.isMissing
-          ? `The data are in ${place()}. Move them back, or change --data-dir`
-          : "Check the disk, and the rights of the member's user";
-        this.#warn(`${fault.reason}. ${remedy}.`);
-        return;
-      }
-      // It never changes, and nobody else could make it again.
-      writeIdentity(directory, identity);
-      log.warn(
-        { file: join(directory, IDENTITY_FILE) },
-        "a file that each start needs was deleted, and is written again",
-      );
+      if (file === RECORD_FILE) writeRecord(directory, record());
+      else writeIdentity(directory, identity);
+      log.warn({ file: join(directory, file) }, "a file that each start needs was deleted, and is written again");
     } catch (error) {
       this.#warn(errorText(error));
     }
@@ -91,13 +97,14 @@ export class DirectoryWatch {
 
 /** The first file that a start could not open. The calls run in Node's pool of threads, one at a time, since the disk may hang. */
 async function faultIn(directory: string): Promise<Fault | null> {
-  for (const file of [DATA_FILE, ...JOURNAL_FILES, IDENTITY_FILE]) {
+  for (const file of [...WRITTEN, ...READ]) {
     try {
-      await access(join(directory, file), constants.R_OK | (file === IDENTITY_FILE ? 0 : constants.W_OK));
+      await access(join(directory, file), constants.R_OK | (WRITTEN.includes(file) ? constants.W_OK : 0));
     } catch (error) {
       const isMissing =
         error instanceof Error && "code" in error && (error.code === "ENOENT" || error.code === "ENOTDIR");
-      return { file, isMissing, reason: errorText(error) };
+      // A start makes that one anew.
+      if (!isMissing || file !== READERS_FILE) return { file, isMissing, reason: errorText(error) };
     }
   }
   return null;

@@ -307,7 +307,13 @@ async function run<S extends Signature>(given: Given<S>): Promise<RunningNode> {
   /** The URLs for clients, once they are known. */
   let clientUrls: readonly string[] | null = null;
   let renewals: Renewals = new Map();
-  const directory = new DirectoryWatch({ directory: options.dataDir, identity, log, place: () => storage.place() });
+  const directory = new DirectoryWatch({
+    directory: options.dataDir,
+    identity,
+    record: () => admission.record,
+    log,
+    place: () => storage.place(),
+  });
   let ending: Promise<NodeEnd> | null = null;
   let failure: Error | null = null;
   /** When the node began to wait for its last flush, by `performance.now`. */

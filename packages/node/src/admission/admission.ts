@@ -77,6 +77,11 @@ export class Admission {
     this.#review();
   }
 
+  /** As it was last written. */
+  get record(): AdmissionRecord {
+    return this.#record;
+  }
+
   get isAdmitted(): boolean {
     return this.#record.standing === "admitted";
   }

@@ -3,7 +3,7 @@
 import { readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { Etcd3 } from "etcd3";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { EXIT } from "../exit.ts";
 import { freePorts } from "../free-ports.ts";
 import { MEMBER_FILES } from "../storage/file-names.ts";
@@ -31,6 +31,27 @@ test.runIf(process.platform === "linux")(
     expect((await member.ended).stderr).toMatch(/"warn".*"reason":"No locks available".*another container/);
   },
 );
+
+test("the metrics show an alarm, the leases, and a directory that the next start would not find", async () => {
+  const member = workplace.start(
+    await words("shown", "--listen-metrics-urls", "http://127.0.0.1:0", "--quota-backend-bytes", "100000"),
+  );
+  const { clients, metrics } = await served(member);
+  const client = new Etcd3({ hosts: [...clients] });
+  onTestFinished(() => client.close());
+  await client.lease(600, { autoKeepAlive: false }).grant();
+  await expect(client.put("key").value("v".repeat(200_000)).exec()).rejects.toThrow("space exceeded");
+  renameSync(workplace.path("shown"), workplace.path("shown.old"));
+  await member.says(/the next start would fail/);
+
+  const text = await (await fetch(`${metrics[0]}/metrics`)).text();
+
+  expect(text).toContain('quorate_alarm{type="NOSPACE"} 1');
+  expect(text).toContain("quorate_restart_at_risk 1");
+  expect(Number(/limit="leases"\} (.*)/.exec(text)?.[1])).toBeGreaterThan(0);
+  member.child.kill("SIGKILL");
+  await member.ended;
+});
 
 test("a signal while it ends does not hide the reason", async () => {
   const member = workplace.start(await words("signalled"));

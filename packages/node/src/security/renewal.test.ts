@@ -147,6 +147,13 @@ test("the end of the only trusted CA is reported, also if it has not signed the 
   expect(warnings).toEqual([{ details, message: "no trusted CA is valid, so new connections are refused" }]);
 });
 
+test("a trusted intermediate CA counts, although the chain has a later one", async () => {
+  const mid = await makeCa("Mid", { ca });
+  const old = await makeCa("Mid", { ca, keyOf: mid, ...PAST });
+  const cert = `${(await makePair({ ca: mid })).cert}\n${mid.cert}`;
+  expect(firstToExpire({ cert, ca: `${ca.cert}\n${old.cert}` })).toMatchObject({ role: "trusted", end: PAST.notAfter });
+});
+
 test("an expired CA that has not signed the certificate is not the first to expire", async () => {
   const other = await makeCa("Other", PAST);
   const { certificate } = firstToExpire({ cert: pair.cert, ca: `${other.cert}\n${ca.cert}` });
