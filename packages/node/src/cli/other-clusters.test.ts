@@ -15,7 +15,7 @@ async function memberOf(clusterId: string): Promise<string> {
   const own = { ID: "10", name: "a", peerURLs: [], isLearner: false };
   const stub = await startStub({
     MemberList: (): object => ({ header, members: [{ ...own, clientURLs: [`http://${stub.endpoint}`] }] }),
-    Status: () => ({ header, version: "3.4.0", leader: "10" }),
+    Status: () => ({ header, version: "3.4.0", leader: "10", raftAppliedIndex: "5" }),
   });
   onTestFinished(() => stub.stop());
   return stub.endpoint;

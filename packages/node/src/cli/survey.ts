@@ -31,7 +31,9 @@ export async function survey(connection: Connection): Promise<readonly Surveyed[
     const status = statuses.get(endpoint);
     return status === undefined ? [] : [{ endpoint, status }];
   });
-  const byCluster = Map.groupBy(found, ({ status }) => status.header.cluster_id);
+  // Commands pass over a member that has no data yet.
+  const withData = found.filter(({ status }) => status.raftAppliedIndex > 0);
+  const byCluster = Map.groupBy(withData, ({ status }) => status.header.cluster_id);
   if (byCluster.size < 2) return found;
   const lines = Array.from(byCluster, ([id, own]) => `  ${id}: ${own.map(({ endpoint }) => endpoint).join(", ")}`);
   throw new UserError(
