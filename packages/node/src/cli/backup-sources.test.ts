@@ -12,12 +12,15 @@ const header = { cluster_id: "1", member_id: "10", revision: "1", raft_term: "2"
 const { chunks } = snapshotFile(storeMachine.initial, { clusterId: "0000000000000001", index: 7 });
 const whole = { blob: Buffer.concat(await Array.fromAsync(chunks)), remaining_bytes: 0 };
 
-type Kind = "cut off" | "lagging" | "current";
+type Kind = "cut off" | "lagging" | "current" | "unknown";
 
 async function memberThatIs(kind: Kind): Promise<string> {
   const figures = kind === "cut off" ? { leader: "0", raftAppliedIndex: "5" } : { leader: "11", raftAppliedIndex: "9" };
-  const Range = () => (kind === "current" ? { header } : { code: status.UNAVAILABLE, details: "timed out" });
-  const stub = await startStub({ Status: () => ({ header, ...figures }), Range }, [whole]);
+  const Range = () =>
+    kind === "current" || kind === "unknown" ? { header } : { code: status.UNAVAILABLE, details: "timed out" };
+  const stub = await startStub({ ...(kind === "unknown" ? {} : { Status: () => ({ header, ...figures }) }), Range }, [
+    whole,
+  ]);
   onTestFinished(() => stub.stop());
   return stub.endpoint;
 }
@@ -25,6 +28,7 @@ async function memberThatIs(kind: Kind): Promise<string> {
 test.each<readonly [string, readonly Kind[], number, boolean]>([
   ["the first member that is up to date", ["cut off", "lagging", "current", "current"], 2, false],
   ["the member with the most, with a warning, if none is", ["cut off", "lagging", "cut off"], 1, true],
+  ["a survivor, and not from one that has not told its cluster", ["cut off", "unknown"], 0, true],
   ["a lone survivor, with a warning", ["cut off"], 0, true],
 ])("a backup comes from %s", async (_, kinds, chosen, isWarned) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));

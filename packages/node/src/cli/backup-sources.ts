@@ -1,6 +1,5 @@
 /** A member that is cut off still gives a snapshot, which may be of any age. That is right only if no other member can. */
 
-import { UserError } from "../exit.ts";
 import { withMember } from "./client.ts";
 import type { Connection } from "./client.ts";
 import { linearizableRead, NO_ID } from "./messages.ts";
@@ -17,7 +16,7 @@ export async function backupSources(connection: Connection): Promise<BackupSourc
   const answers = await survey(connection);
   const silent = connection.endpoints.filter((endpoint) => !answers.some((answer) => answer.endpoint === endpoint));
   const led = answers.filter(({ status }) => status.leader !== NO_ID).map(({ endpoint }) => endpoint);
-  const current = answers.length === 0 ? null : await firstCurrent([...led, ...silent], connection);
+  const current = await firstCurrent(led, connection);
   const longestFirst = answers.toSorted((a, b) => b.status.raftAppliedIndex - a.status.raftAppliedIndex);
   const endpoints = new Set([
     ...(current === null ? [] : [current]),
@@ -29,13 +28,13 @@ export async function backupSources(connection: Connection): Promise<BackupSourc
 
 /** A member may know a leader and still lag behind, so only a read shows it. */
 async function firstCurrent(endpoints: readonly string[], connection: Connection): Promise<string | null> {
-  for (const endpoint of endpoints) {
-    try {
-      await withMember(endpoint, connection, (client) => client.call(linearizableRead()));
-      return endpoint;
-    } catch (error) {
-      if (!(error instanceof UserError)) throw error;
-    }
-  }
+  // At the same time, since each may wait for its whole time limit.
+  const reads = endpoints.map((endpoint) =>
+    withMember(endpoint, connection, (client) => client.call(linearizableRead())).then(
+      () => true,
+      () => false,
+    ),
+  );
+  for (const [at, endpoint] of endpoints.entries()) if (await reads[at]) return endpoint;
   return null;
 }
