@@ -117,7 +117,9 @@ function plansOf({
         "initial-cluster-token": "quorate-cluster",
         ...(trace ? { record: join(dataDir, name, "trace.ndjson") } : {}),
         ...(record ? { record: join(dataDir, name, "recording.ndjson") } : {}),
-      }).flatMap(([flag, value]) => [`--${flag}`, value]),
+      }).flatMap(([flag, value]) =>
+        flags.some((word) => word.split("=")[0] === `--${flag}`) ? [] : [`--${flag}`, value],
+      ),
       ...flags,
     ],
   }));

@@ -31,6 +31,8 @@ test.for(["trusted-ca-file", "peer-trusted-ca-file", "peer-cert-allowed-cn", "pe
   },
 );
 
+const PEER_TLS =
+  "listen-peer-urls: https://127.0.0.1:1\npeer-cert-file: a.crt\npeer-key-file: a.key\npeer-trusted-ca-file: ca.crt\n";
 const TLS = "listen-client-urls: https://127.0.0.1:1\ncert-file: a.crt\nkey-file: a.key\n";
 
 test.for([
@@ -38,6 +40,8 @@ test.for([
   [`initial-cluster: ""`, ["initial-cluster in FILE is empty, so a new member is a cluster of its own."]],
   [`${TLS}trusted-ca-file:`, ["trusted-ca-file in FILE is empty, so this check of certificates is off."]],
   [`${TLS}peer-trusted-ca-file:`, []],
+  [`${PEER_TLS}peer-cert-allowed-cn: a\npeer-cert-allowed-hostname:`, []],
+  ["initial-cluster:\ninitial-cluster-state: existing", []],
   ["# nothing", ["FILE has no settings."]],
 ] as const)("a file with %j gets %j", ([text, warnings]) => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-"));

@@ -19,7 +19,14 @@ export function emptySettings(settings: readonly Given[], options: NodeOptions):
     .filter(({ text }) => text.trim() === "")
     .flatMap(({ name, label }) => {
       if (name === "data-dir") return [`${label} is empty, so the data are in ${options.dataDir}.`];
-      if (name === "initial-cluster") return [`${label} is empty, so a new member is a cluster of its own.`];
+      if (name === "initial-cluster" && options.initialClusterState === "new")
+        return [`${label} is empty, so a new member is a cluster of its own.`];
+      // Only one of the two allowed names may be given.
+      if (
+        name.startsWith("peer-cert-allowed") &&
+        (options.peerTls?.allowedCommonName ?? options.peerTls?.allowedHostname ?? null) !== null
+      )
+        return [];
       const side = CHECKS[name];
       // etcd's sample file has such keys, also for those who use no TLS.
       const isMeant = side !== undefined && (label === `--${name}` || options[side] !== null);
