@@ -7,7 +7,8 @@ import { UnreachableError, withAnyMember, withMember, withoutScheme } from "./cl
 import type { Connection } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
-import { withClusters } from "./other-clusters.ts";
+import { withStatuses } from "./survey.ts";
+import type { Surveyed } from "./survey.ts";
 import { readableSize, table } from "./table.ts";
 
 /** A member with its status, or the reason why there is none. */
@@ -20,11 +21,14 @@ export type Found = {
 };
 
 export async function statusCommand(connection: Connection, isJson: boolean): Promise<ExitCode> {
-  const [{ clusterId, found }, clusters] = await withClusters(connection, () => findCluster(connection));
+  const endpoints = connection.endpoints.length > 1 ? connection.endpoints : [];
+  const [{ clusterId, found }, answers] = await withStatuses({ ...connection, endpoints }, () =>
+    findCluster(connection),
+  );
   process.stdout.write(isJson ? `${JSON.stringify(found.map(toJson), null, 2)}\n` : `${tableOf(found)}\n`);
-  for (const other of clusters.filter((one) => one.clusterId !== clusterId)) {
+  for (const { endpoint, status } of answers.filter((one) => one.status.header.cluster_id !== clusterId)) {
     process.stderr.write(
-      `quorate: warning: ${other.endpoint} belongs to another cluster (${other.clusterId}) than the members shown ` +
+      `quorate: warning: ${withoutScheme(endpoint)} belongs to another cluster (${status.header.cluster_id}) than the members shown ` +
         `(${clusterId}). Check --endpoints, and the members' --initial-cluster.\n`,
     );
   }
@@ -57,10 +61,8 @@ async function findCluster(
   return { clusterId, found };
 }
 
-type Answer = { readonly endpoint: string; readonly status: StatusRow };
-
 /** The status of each given endpoint that answers. */
-export async function askEndpoints(connection: Connection): Promise<readonly Answer[]> {
+export async function askEndpoints(connection: Connection): Promise<readonly Surveyed[]> {
   const answers = await Promise.all(connection.endpoints.map((endpoint) => askAt(endpoint, connection)));
   return answers.flatMap(({ endpoint, status }) => (status === null ? [] : [{ endpoint, status }]));
 }
