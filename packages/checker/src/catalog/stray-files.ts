@@ -40,8 +40,10 @@ type Definition = { readonly file: string; readonly isSpec: boolean };
 
 function definitionIn(file: string): readonly Definition[] {
   const source = readFileSync(file, "utf8");
-  const [, call] = DEFINITION.exec(source) ?? [];
-  return call === undefined || !source.includes("@quorate/checker") ? [] : [{ file, isSpec: call === "spec" }];
+  const [line = "", call] = DEFINITION.exec(source) ?? [];
+  // A user's own function may have such a name too.
+  const isMeant = line.startsWith("export default") || source.includes("@quorate/checker");
+  return call === undefined || !isMeant ? [] : [{ file, isSpec: call === "spec" }];
 }
 
 /** Without those that were compiled from a source beside them. */

@@ -252,7 +252,7 @@ test("the gate warns of a spec under another name, unless one imports it", async
   const { check } = project({
     "own/a/spec.ts": `export { default } from "../base.ts";`,
     "own/base.ts": spec,
-    "own/lock.spec.ts": spec,
+    "own/lock.spec.ts": spec.replace("@quorate/checker", "./own-names.ts"),
   });
   const { stderr, code } = await check();
   expect([code, stderr.match(/does not run \S+/g)]).toEqual([EXIT.ok, ["does not run own/lock.spec.ts."]]);
