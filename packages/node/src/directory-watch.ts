@@ -1,5 +1,5 @@
 /**
- * Notices changes of the data directory that a running member does not feel, since its files are open, but that its next start would.
+ * Finds changes of the data directory that a running member does not notice, since its files are open, but that its next start would.
  * Members are often treated alike, so a power cut would then stop all of them. `HeldFiles` notices the loss of data.
  */
 
@@ -103,7 +103,7 @@ async function faultIn(directory: string): Promise<Fault | null> {
     } catch (error) {
       const isMissing =
         error instanceof Error && "code" in error && (error.code === "ENOENT" || error.code === "ENOTDIR");
-      // A start makes that one anew.
+      // A start creates the table of readers again.
       if (!isMissing || file !== READERS_FILE) return { file, isMissing, reason: errorText(error) };
     }
   }

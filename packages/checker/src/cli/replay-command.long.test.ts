@@ -123,3 +123,24 @@ test("a run that a bound now cuts short is not said to be judged", async () => {
     "Not judged for done: runs that go beyond the model's bounds.",
   ]);
 });
+
+test("replay tells where a longer run ends badly, and if that is too far to judge", async () => {
+  const countTo = (last: number): void =>
+    workplace.write(
+      "ends.ts",
+      `import { model, spec, value } from "@quorate/checker";
+       export default spec({ about: "Ends.", build: () => model({ n: value(0) }, {
+         actions: (action) => ({ up: action(({ n }) => (n < ${last} ? { n: n + 1 } : undefined)) }),
+         quiescent: { done: () => false },
+       }) });`,
+    );
+  countTo(2);
+  await workplace.check("run", "ends.ts", "--trace", "ends.json");
+  countTo(4);
+  expect(await workplace.check("replay", "ends.json")).toMatchObject({
+    code: EXIT.safety,
+    stdout: expect.stringContaining("still breaks in state 5"),
+  });
+  countTo(2_000);
+  expect((await workplace.check("replay", "ends.json")).stdout).toMatch(/\nNot judged: the run now goes on[^\n]*\n$/);
+});

@@ -8,7 +8,7 @@ import { FileWatcher } from "./file-watcher.ts";
 import type { Place, PlaceRequest, SearchView, Status } from "./messages.ts";
 import { NOT_SEARCHED } from "./search.ts";
 import type { SearchMessage } from "./search-thread.ts";
-import { guidesOf, sourcesOf } from "./sources.ts";
+import { filesForImports, sourcesOf } from "./sources.ts";
 import type { Sources } from "./sources.ts";
 import { Walker } from "./walker.ts";
 import type { Work } from "./work.ts";
@@ -164,6 +164,6 @@ export class Session {
 async function watchSources(watcher: FileWatcher, work: Work): Promise<Sources> {
   const sources = await sourcesOf(work.files);
   const own = [...sources.files].filter((file) => !/node_modules[/\\]/.test(file));
-  await watcher.add([...new Set([...own, ...guidesOf(own)])]);
+  await watcher.add([...new Set([...own, ...filesForImports(own)])]);
   return sources;
 }

@@ -21,8 +21,8 @@ export async function sourcesOf({ specFile, manifestFile }: SpecFiles): Promise<
   return { files, isComplete };
 }
 
-/** The files that may lead the imports of these elsewhere: `tsconfig.json`, and an `a.ts` that comes to lie beside `a.js`. */
-export function guidesOf(files: readonly string[]): readonly string[] {
+/** The files that decide what the imports of these mean: `tsconfig.json`, and for each `a.js` an `a.ts`, which may not exist yet. */
+export function filesForImports(files: readonly string[]): readonly string[] {
   const folders = new Set([process.cwd(), ...files.map(dirname)]);
   return [...files.map(sourceOf), ...[...folders].flatMap((folder) => findTsconfig(folder) ?? [])];
 }

@@ -81,6 +81,7 @@ test("addresses that flags give replace the planned ones", async () => {
     `${base}`,
     "--data-dir",
     "given",
+    "--logs",
     "--",
     ...flags,
   ]);
@@ -89,6 +90,8 @@ test("addresses that flags give replace the planned ones", async () => {
   const { stdout } = await cluster.ended;
   expect(stdout).toContain(`| ${clients} | ${metrics}/metrics |`);
   expect(stdout).toContain(`ETCDCTL_ENDPOINTS=${clients} `);
+  const { stdout, stderr } = await cluster.ended;
+  expect(stdout + stderr).not.toContain("only the last");
 });
 
 test("a program that starts a member still gets the message `listening` first", async () => {

@@ -15,23 +15,26 @@ const CHECKS: Partial<Readonly<Record<FlagName, "clientTls" | "peerTls">>> = {
 
 /** A variable of a shell or a template that is not set leaves a flag or a key empty. */
 export function emptySettings(settings: readonly Given[], options: NodeOptions): readonly string[] {
-  return settings
-    .filter(({ text }) => text.trim() === "")
-    .flatMap(({ name, label }) => {
-      if (name === "data-dir") return [`${label} is empty, so the data are in ${options.dataDir}.`];
-      if (name === "initial-cluster" && options.initialClusterState === "new")
-        return [`${label} is empty, so a new member is a cluster of its own.`];
-      // Only one of the two allowed names may be given.
-      if (
-        name.startsWith("peer-cert-allowed") &&
-        (options.peerTls?.allowedCommonName ?? options.peerTls?.allowedHostname ?? null) !== null
-      )
-        return [];
-      const side = CHECKS[name];
-      // etcd's sample file has such keys, also for those who use no TLS.
-      const isMeant = side !== undefined && (label === `--${name}` || options[side] !== null);
-      return isMeant ? [`${label} is empty, so this check of certificates is off.`] : [];
-    });
+  return settings.flatMap((setting) => {
+    const result = setting.text.trim() === "" ? resultOfEmpty(setting, options) : null;
+    return result === null ? [] : [`${setting.label} is empty, so ${result}.`];
+  });
+}
+
+/** Null if that is probably meant. */
+function resultOfEmpty({ name, label }: Given, options: NodeOptions): string | null {
+  if (name === "data-dir") return `the data are in ${options.dataDir}`;
+  if (name === "initial-cluster")
+    return options.initialClusterState === "new" ? "a new member is a cluster of its own" : null;
+  const side = CHECKS[name];
+  if (side === undefined) return null;
+  const tls = options[side];
+  // etcd's sample file has such keys, also for those who use no TLS.
+  if (tls === null && label !== `--${name}`) return null;
+  // Only one of the two allowed names may be given.
+  const hasOtherName =
+    name.startsWith("peer-cert-allowed") && typeof (tls?.allowedCommonName ?? tls?.allowedHostname) === "string";
+  return hasOtherName ? null : "this check of certificates is off";
 }
 
 /** Without quotes, such a flag takes the next flag as its value. */
