@@ -87,10 +87,9 @@ test("addresses that flags give replace the planned ones", async () => {
   ]);
   await cluster.says(/Try it/);
   cluster.child.kill("SIGINT");
-  const { stdout } = await cluster.ended;
+  const { stdout, stderr } = await cluster.ended;
   expect(stdout).toContain(`| ${clients} | ${metrics}/metrics |`);
   expect(stdout).toContain(`ETCDCTL_ENDPOINTS=${clients} `);
-  const { stdout, stderr } = await cluster.ended;
   expect(stdout + stderr).not.toContain("only the last");
 });
 
