@@ -1,7 +1,7 @@
 /** Messages can be forged that only the model's own options let a correct node send. */
 
 import { nodeId } from "@quorate/core";
-import type { Input, Protocol, Signature } from "@quorate/core";
+import type { Effect, Input, Protocol, Signature } from "@quorate/core";
 import { beforeEach, describe, expect, test } from "vitest";
 import { prepare } from "../before-search.ts";
 import { run } from "../run.ts";
@@ -9,7 +9,7 @@ import { simulate } from "../simulation/simulate.ts";
 import { runInParts } from "../testing/in-parts.ts";
 import { watchdogFor } from "../watchdog.ts";
 import { cluster } from "./cluster.ts";
-import type { Cluster, ClusterOptions } from "./cluster.ts";
+import type { Cluster, ClusterOptions, NodeEvent } from "./cluster.ts";
 import { forgedMessages } from "./forged-messages.ts";
 
 interface Counting extends Signature {
@@ -75,6 +75,61 @@ describe("a message that the constraint only allows once earlier ones are consum
     const options: Options = { constraint, alwaysPossible: { isClean: (s) => s.node("bob").disk !== SPOILT } };
     expect((await run(answering(typeFor, options))).verdict).toBe("holds");
     expect((await run(answering(typeFor, { ...options, network: { consumes: true } }))).verdict).toBe("violated");
+  });
+});
+
+describe("the search for messages ends early", () => {
+  const again = { type: "setTimer", timer: "tick" } as const;
+  const hello = { type: "send", to: nodeId("eve"), message: { type: "hello" }, after: "durable" } as const;
+
+  /** Only ada has a timer. Returns the most effects that an event releases, and the highest number in her memory. */
+  function searched(
+    step: Protocol<Counting>["step"],
+    options: Pick<Options, "persistence" | "network">,
+  ): { effects: number; volatile: number } {
+    const nodeWith = (effects: readonly Effect<Counting>[], its: typeof step) => {
+      const start = () => ({ state: { durable: 0, volatile: 0 }, effects });
+      return { protocol: { name: "ticking", initial: () => 0, start, step: its }, config: null };
+    };
+    const most = { effects: 0, volatile: 0 };
+    const noting: typeof step = (config, state, input) => {
+      most.volatile = Math.max(most.volatile, state.volatile);
+      return step(config, state, input);
+    };
+    const observe = (history: null, event: NodeEvent<Counting>): null => {
+      if (event.type !== "crash") most.effects = Math.max(most.effects, event.effects.length);
+      return history;
+    };
+    const subject = cluster<Counting, { released: null }>({
+      ...options,
+      nodes: { ada: nodeWith([again], noting), eve: nodeWith([], (_, state) => ({ state, effects: [] })) },
+      faults: { byzantine: ["eve"] },
+      observers: { released: { initial: null, observe } },
+      timeouts: "unlimited",
+    });
+    expect(forgedMessages(subject)).toEqual([{ from: "eve", to: "ada", message: hello.message }]);
+    return most;
+  }
+
+  test("if ever more effects wait for the disk", () => {
+    const { effects } = searched(
+      (_, state, { type }) => {
+        if (type !== "timeout" || state.volatile === 1) return { state: { ...state, volatile: 1 }, effects: [] };
+        return { state: { ...state, durable: 1 }, effects: [hello, again] };
+      },
+      { persistence: "group-commit" },
+    );
+    expect(effects).toBeGreaterThan(100);
+    expect(effects).toBeLessThan(700);
+  });
+
+  test("if each step adds many messages to a queue", () => {
+    const effects = [...Array.from({ length: 200 }, () => hello), again];
+    const { volatile } = searched((_, state) => ({ state: { ...state, volatile: state.volatile + 1 }, effects }), {
+      network: { order: "fifo" },
+    });
+    expect(volatile).toBeGreaterThan(3);
+    expect(volatile).toBeLessThan(15);
   });
 });
 

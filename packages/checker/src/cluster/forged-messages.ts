@@ -8,15 +8,13 @@
 
 import { nodeId } from "@quorate/core";
 import type { NodeId, Plain, Signature } from "@quorate/core";
-import type { System } from "../engine/system.ts";
-import { enter, successorsOf } from "../trace/trace.ts";
-import type { Successor } from "../trace/trace.ts";
 import { encode } from "../values/encode.ts";
 import { Hasher } from "../values/hash.ts";
 import { Turns, watchdogFor } from "../watchdog.ts";
 import type { Watchdog } from "../watchdog.ts";
 import { liarsOf } from "./cluster.ts";
 import type { Cluster, Envelope } from "./cluster.ts";
+import { expansions } from "./first-states.ts";
 import { ClusterSystem } from "./system.ts";
 import { sentIn } from "./unforged.ts";
 
@@ -25,17 +23,8 @@ type Message = Signature["message"];
 /** With more messages, hardly any model could be explored. */
 const MESSAGES_MAX = 10_000;
 
-/** So many states are expanded to find out what correct nodes send. */
+/** So many states are expanded to find out what correct nodes send, or fewer if they are large. */
 const EXPANDED_MAX = 3_000;
-
-/**
- * Fewer are if the states found have so many words and queued messages in all. Where each message leads to several others, a state
- * soon has thousands, and as many successors.
- */
-const WORDS_MAX = 2_000_000;
-
-/** A step that waits for the disk counts as so many words, since it has a durable state and effects. */
-const UNWRITTEN_WORDS = 30;
 
 /** Shorter turns cost time, see `returnsWithin`. */
 const TURN_MILLISECONDS = 200;
@@ -147,86 +136,6 @@ function* sentWithoutFaults(
     if (!turns.isDone) yield;
   }
   return [...new Map(system.outcomes.events.flatMap(sentIn).map((sent) => [encode(sent), sent] as const)).values()];
-}
-
-/** Expands states, one in each step. Those with something new in them, such as a message, are first, since they lead to further messages. */
-function* expansions(system: ClusterSystem, expandedMax: number, onCut: () => void): Generator<void, void> {
-  const seen = new SeenParts(system);
-  const news: Successor[] = [];
-  const others: Successor[] = [];
-  let words = 0;
-  const look = (state: Successor): void => {
-    words += state.length + queuedIn(system, state) + UNWRITTEN_WORDS * unwrittenIn(system, state);
-    (seen.add(state) ? news : others).push(state);
-  };
-  for (const state of successorsIfAny(system, null)) look(state);
-  const found = new Set<string>();
-  for (let [fresh, old] = [0, 0]; ;) {
-    const state = fresh < news.length ? news[fresh++] : others[old++];
-    if (state === undefined) return;
-    const name = `${state.lo} ${state.hi}`;
-    if (found.has(name)) continue;
-    if (found.size >= expandedMax || words >= WORDS_MAX) return onCut();
-    found.add(name);
-    Object.assign(system.to, { words: state.words, at: 0, length: state.length });
-    if (system.constraint?.test() === false) continue;
-    for (const next of successorsIfAny(system, state)) if (!found.has(`${next.lo} ${next.hi}`)) look(next);
-    yield;
-  }
-}
-
-/** The number of messages in the queues of fifo links, each of which is a single word of the state. */
-function queuedIn({ slots, linksAt, links }: ClusterSystem, { words }: Successor): number {
-  if (links === null) return 0;
-  return words.subarray(linksAt, slots).reduce((sum, queue, link) => sum + links.table(link).value(queue).length, 0);
-}
-
-/** The number of steps that wait for the disks of all nodes. */
-function unwrittenIn({ outcomes }: ClusterSystem, { words }: Successor): number {
-  return outcomes.locals.reduce((sum, table, node) => {
-    const local = table.value(words[node] as number);
-    return sum + (local.status === "up" ? (local.behind?.unwritten.length ?? 0) : 0);
-  }, 0);
-}
-
-/** The parts of states, and the messages in flight, that have been seen. */
-class SeenParts {
-  readonly #system: ClusterSystem;
-  /** The values of each slot. */
-  readonly #values: readonly Set<number>[];
-  /** Equal messages are the same object. */
-  readonly #messages = new Set<unknown>();
-
-  constructor(system: ClusterSystem) {
-    this.#system = system;
-    this.#values = Array.from({ length: system.slots }, () => new Set());
-  }
-
-  /** Returns whether the state has something new. A new queue of known messages is not. */
-  add({ words }: Successor): boolean {
-    const { slots, linksAt, links, outcomes } = this.#system;
-    const before = this.#messages.size;
-    let isNew = false;
-    for (const [slot, values] of this.#values.entries()) {
-      const id = words[slot] as number;
-      if (values.has(id)) continue;
-      values.add(id);
-      if (slot < linksAt) isNew = true;
-      else for (const message of links?.table(slot - linksAt).value(id) ?? []) this.#messages.add(message);
-    }
-    if (links === null) for (const id of words.subarray(slots)) this.#messages.add(outcomes.envelopes.value(id));
-    return isNew || this.#messages.size > before;
-  }
-}
-
-/** None if a function throws: the search itself finds the shortest way to that, and reports it. */
-function successorsIfAny(system: System, state: Successor | null): readonly Successor[] {
-  try {
-    if (state !== null) enter(system, state);
-    return successorsOf(system, state === null);
-  } catch {
-    return [];
-  }
 }
 
 /** All messages with fields of the given ones. @throws TypeError if there are too many */
