@@ -36,8 +36,8 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
     fc.constantFrom({}, {}, { unwrittenMax: 1 }, { unwrittenMax: 2 }),
     atTimesUnsent,
     async ({ subject }, table, bound, varied) => {
-      const options = { ...varied(subject()).options, ...bound };
-      await sample.compare(withRuns({ kind: "cluster", options }, table), STATES_MAX);
+      const made = varied(subject());
+      await sample.compare(withRuns({ ...made, options: { ...made.options, ...bound } }, table), STATES_MAX);
     },
   );
   await assertUntilEnough(property, 200, (samples) => {
@@ -49,7 +49,7 @@ test("the engine and the naive explorer judge runs of random clusters alike", as
 test("they do so too if the cluster is synchronous", async () => {
   const sample = new RunsSample();
   const property = fc.property(
-    randomCluster({ order: "fifo", loss: 0, duplication: 0 }).filter(({ subject }) => "synchrony" in subject().options),
+    randomCluster({ order: "fifo", loss: 0, duplication: 0 }).filter(({ table }) => table.synchrony !== null),
     runsTable,
     atTimesUnsent,
     async ({ subject }, table, varied) => {

@@ -40,7 +40,8 @@ test("both explorers find the same with a bound on what waits for a slow disk", 
     unwrittenMax: fc.integer({ min: 1, max: 3 }),
   });
   const agrees = fc.property(bounded, ({ made, ...disk }) => {
-    compare({ kind: "cluster", options: { ...made.subject().options, ...disk } }, new Sample());
+    const subject = made.subject();
+    compare({ ...subject, options: { ...subject.options, ...disk } }, new Sample());
   });
   await fc.assert(agrees, { numRuns: RUNS });
 });

@@ -39,13 +39,13 @@ describe("a reduced search of random clusters has the verdicts and the shortest 
     const plain = randomCluster({ order: "none", duplication: 0, loss: 0 });
     await fc.assert(
       fc.property(plain, fc.nat({ max: 2 }), ({ subject }, n) => {
-        const { kind, options } = claimByClaim(subject()).unclaimed;
+        const { options, ...rest } = claimByClaim(subject()).unclaimed;
         // A constraint or a property that reads nodes could tell them apart, and so could names.
         fc.pre(options.constraint === undefined);
         const quiet = ({ history }: ClusterState<Signature, Histories>): boolean =>
           !JSON.stringify(history["outputs"]).includes(`"n":${n}`);
         const claim = { persistence: "synchronous", quiescent: {}, sometimes: {}, always: { quiet } } as const;
-        const result = compareReduced({ kind, options: { ...options, ...claim } }, STATES_MAX, false);
+        const result = compareReduced({ ...rest, options: { ...options, ...claim } }, STATES_MAX, false);
         if (result !== null) compared.push(result);
       }),
       // Few random clusters have such local states. These have.

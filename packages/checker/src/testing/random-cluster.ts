@@ -325,8 +325,9 @@ export function randomCluster(
 }
 
 /** The cluster with `faults.duringSend`. That switches the flat loop and reductions off, so random clusters don't have it by themselves. */
-export function withUnsent({ options }: Cluster): Cluster {
-  return { kind: "cluster", options: { ...options, faults: { ...options.faults, duringSend: true } } };
+export function withUnsent(subject: Cluster): Cluster {
+  const { options } = subject;
+  return { ...subject, options: { ...options, faults: { ...options.faults, duringSend: true } } };
 }
 
 const asItIs = (subject: Cluster): Cluster => subject;
