@@ -107,6 +107,7 @@ const config: ViteUserConfig = defineConfig({
       },
     ],
     server: importedByNode("packages/core", "packages/checker", "specs"),
+    globalSetup: [`${ROOT}tools/src/random-tests/seeds.ts`],
     setupFiles: [`${ROOT}tools/src/random-tests/setup.ts`],
     execArgv: [...COLLECTOR, ...COMPILER],
     // More than there are processors, since many tests wait.

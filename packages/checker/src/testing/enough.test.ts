@@ -32,10 +32,10 @@ test("a sample that is enough already does not grow", async () => {
   expect(seen.cases).toBe(0);
 });
 
-test("a sample that is never enough fails, with the seeds and what it lacks", async () => {
+test("a sample that is never enough fails, with what it lacks", async () => {
   const { seen, property } = counting();
   await expect(assertUntilEnough(property, 10, () => expect(seen.cases).toBeGreaterThan(50))).rejects.toThrow(
-    /seeds \d+, \d+, \d+, \d+\) .* expected 50 to be greater than 50/,
+    /still not enough: .* expected 50 to be greater than 50/,
   );
 });
 

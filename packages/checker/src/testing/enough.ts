@@ -3,7 +3,6 @@
  * trivially. Any sample can lack them by chance, so it grows until it has them. A counterexample always ends the test at once.
  */
 
-import { randomInt } from "node:crypto";
 import * as fc from "fast-check";
 
 /** Enough to outweigh one poor sample, if a count is usually well above its limit. */
@@ -28,23 +27,19 @@ export async function assertUntilEnough<T>(
 /**
  * Tests `property` with `numRuns` more cases each time that `expectEnough` throws.
  *
- * @throws Error for a counterexample, or with the seeds if the cases are still not enough
+ * @throws Error for a counterexample, or if the cases are still not enough
  */
 export async function assertMoreUntilEnough<T>(
   property: fc.Property<T>,
   numRuns: number,
   expectEnough: ExpectEnough,
 ): Promise<void> {
-  const seeds: number[] = [];
-  for (;;) {
+  for (let samples = 1; ; samples++) {
     try {
-      return expectEnough(1 + seeds.length);
+      return expectEnough(samples);
     } catch (cause) {
-      if (seeds.length === MORE_SAMPLES_MAX)
-        throw new Error(`More cases (seeds ${seeds.join(", ")}) are still not enough: ${String(cause)}`, { cause });
+      if (samples > MORE_SAMPLES_MAX) throw new Error(`More cases are still not enough: ${String(cause)}`, { cause });
     }
-    const seed = randomInt(2 ** 31);
-    seeds.push(seed);
-    await fc.assert(property, { numRuns, seed });
+    await fc.assert(property, { numRuns });
   }
 }

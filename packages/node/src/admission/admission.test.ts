@@ -1,6 +1,5 @@
 /** Data directories of members that meet in any order, are lost, and are created again. */
 
-import { randomInt } from "node:crypto";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { AdmissionError } from "./error.ts";
@@ -122,7 +121,6 @@ describe("a lost directory", () => {
       whom: fc.nat(4),
       what: fc.constantFrom("meet", "meet", "meet", "restart"),
     });
-    const seed = randomInt(2 ** 31);
     let losses = 0;
     const property = fc.property(
       fc.integer({ min: 3, max: 5 }),
@@ -152,7 +150,7 @@ describe("a lost directory", () => {
         expect(blank.isAdmitted).toBe(false);
       },
     );
-    await fc.assert(property, { seed, numRuns: 1_000 });
+    await fc.assert(property, { numRuns: 1_000 });
     expect(losses).toBeGreaterThan(200);
   });
 });
