@@ -11,6 +11,7 @@ import type { Misfit } from "./refinement/abstract-model.ts";
 import type { Pile } from "./report/pile.ts";
 import { varietyOf } from "./report/variety.ts";
 import type { Variety } from "./report/variety.ts";
+import type { SamplePaths } from "./trace/sample-paths.ts";
 import type { Trace } from "./trace/trace.ts";
 import { enterLastStep, traceOf } from "./trace/trace.ts";
 import type { ValencyFindings } from "./valency/result.ts";
@@ -76,6 +77,8 @@ export interface RunResult extends Progress {
   readonly fieldsSeen?: FieldsSeen;
   /** Only there too, and only if a function depends on the order of fields. */
   readonly fieldOrders?: OrdersOfPart;
+  /** Only there too. There are none if it was stopped, or has found a violation. */
+  readonly samplePaths?: SamplePaths;
   /** Set if the second search was left out, since a property has read the messages. One of several searches may not notice that. */
   readonly readsMessages?: true;
   /** Set in place of a failure of the second search, if violations of other properties are the result. */

@@ -18,7 +18,7 @@ import { RecordedSystem } from "./liveness/recorded-system.ts";
 import { resultsOfRuns, unknownRuns } from "./liveness/results.ts";
 import { oddOptionsOf } from "./odd-options.ts";
 import type { Model } from "./model/model.ts";
-import { CheckpointError, Checkpoints } from "./checkpoint/checkpoints.ts";
+import { Checkpoints, withCheckpoint } from "./checkpoint/checkpoints.ts";
 import { LateGuess, Reduction } from "./reductions/reduction.ts";
 import { unreadIn } from "./reductions/unread-histories.ts";
 import { CALL_MILLISECONDS_MAX, latenessOf, returnsWithin, runUntilStopped } from "./call-timeout.ts";
@@ -36,6 +36,7 @@ import { ClusterSystem } from "./cluster/system.ts";
 import { constraintName } from "./cluster/unwritten-max.ts";
 import { symmetryReduction } from "./symmetry/index.ts";
 import type { SymmetryReduction } from "./symmetry/index.ts";
+import { PathSampler } from "./trace/sample-paths.ts";
 import { forgetCopies } from "./values/copy.ts";
 import { NotPlainError } from "./values/encode.ts";
 import { forgetFrozen } from "./values/freeze.ts";
@@ -85,7 +86,8 @@ async function runAllSearches(subject: Cluster | Model, begun: Call): Promise<Ru
   const checksPurity = limits.checksPurity !== false || limits.checkpoint !== undefined;
   const opened = (): System => open(prepared, limits.seed, limits.noticesMissingFields, checksPurity);
   if (stop !== null) return resultBeforeSearch(opened(), stop, started, limits.isBrief);
-  const { system, ...first } = await firstSearch(subject, opened, begun);
+  const sampler = new PathSampler(() => open(prepared, limits.seed, false, false));
+  const { system, ...first } = await firstSearch(subject, opened, { ...begun, sampler });
   const judged = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
     const now = performance.now();
     const left = (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - (now - started);
@@ -118,6 +120,7 @@ interface Call extends Bounds {
   readonly onProgress: (progress: Progress) => void;
   /** Why the search does without the reductions that guess, see `LateGuess`. */
   readonly againstGuessing?: string;
+  readonly sampler?: PathSampler;
 }
 
 /**
@@ -148,7 +151,7 @@ async function firstSearch(
 }
 
 async function search(subject: Cluster | Model, system: System, call: Call): Promise<Searched> {
-  const { started, limits, onProgress, signal, share } = call;
+  const { started, limits, onProgress, signal, share, sampler } = call;
   const { checkpoint, disk: diskPlace } = limits;
   const recorded = system.runs.length === 0 ? null : new RecordedSystem(system);
   if (recorded !== null && (share !== undefined || diskPlace !== undefined)) {
@@ -173,7 +176,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const shared =
     share === undefined ? null : new SharedSearch(explorer, share, limits.statesExpected, system.fieldOrders);
   const checkpoints =
-    checkpoint === undefined ? null : withCheckpoint(() => new Checkpoints(checkpoint, explored, explorer));
+    checkpoint === undefined ? null : withCheckpoint(() => new Checkpoints(checkpoint, explored, explorer, sampler));
   const hasUnwrittenMax = subject.kind === "cluster" && subject.options.unwrittenMax !== undefined;
   const progress = (): Progress => {
     const pile =
@@ -289,8 +292,11 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const isStopped = found.failure !== null || (found.limit !== null && found.limit !== "max-depth");
   const testsPrefix = !isStopped && limits.noticesMissingFields !== false;
   const oddOptions = [...oddOptionsOf(subject), ...(testsPrefix ? prefixWarnings(subject, found.properties) : [])];
+  const expanded = explorer.ending === null ? explorer.depth : found.limit === "max-depth" ? explorer.depth - 1 : 0;
+  const samplePaths = shared?.isDivided === true ? sampler?.within(expanded, explorer.distinct) : undefined;
   const result: RunResult = {
     ...found,
+    ...(samplePaths === undefined ? {} : { samplePaths }),
     ...(oddOptions.length === 0 ? {} : { oddOptions }),
     ...(subject.kind === "cluster" && hasPrefix(subject.options) ? { hasPrefix: true } : {}),
     ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),
@@ -325,16 +331,6 @@ function judgedRuns(
   if (stop === null) return results;
   explorer.ending = { type: "limit", limit: stop };
   return resultsOfRuns(system, graph, explorer);
-}
-
-/** Reports a checkpoint that can't be used or saved as the user's error. */
-function withCheckpoint<T>(work: () => T): T {
-  try {
-    return work();
-  } catch (error) {
-    if (error instanceof CheckpointError) throw new SubjectError(error.message, true);
-    throw error;
-  }
 }
 
 /** Names the slow part: one call that has not returned, or the many calls that find a state's successors. */

@@ -12,6 +12,9 @@ import type { System } from "../engine/system.ts";
 import { heapUse, lackOfHeap } from "../heap.ts";
 import type { HeapUse } from "../heap.ts";
 import { readsMessages } from "../kept-messages.ts";
+import { SubjectError } from "../subject-error.ts";
+import { SAMPLE_ADVICE } from "../trace/sample-paths.ts";
+import type { PathSampler, SamplePaths } from "../trace/sample-paths.ts";
 import type { OrdersSeen } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { ImpureError } from "../values/purity.ts";
@@ -31,6 +34,16 @@ export interface CheckpointPlace {
 /** Why a checkpoint can't be used. */
 export class CheckpointError extends Error {}
 
+/** Reports a checkpoint that can't be used or saved as the user's error. */
+export function withCheckpoint<T>(work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (error instanceof CheckpointError) throw new SubjectError(error.message, true);
+    throw error;
+  }
+}
+
 const FORMAT = "quorate-check checkpoint 3";
 /** Saving takes at most one in so many parts of the time. */
 const SHARE = 20;
@@ -42,6 +55,7 @@ interface Head {
   readonly missingFields?: ReturnType<MissingFields["save"]>;
   readonly fieldOrders?: OrdersSeen | undefined;
   readonly hasReadMessages?: boolean;
+  readonly samplePaths?: SamplePaths;
   readonly search: Omit<SavedSearch, "arrays">;
   readonly seconds: number;
 }
@@ -50,6 +64,7 @@ export class Checkpoints {
   readonly #place: CheckpointPlace;
   readonly #system: System;
   readonly #explorer: Explorer;
+  readonly #sampler: PathSampler | undefined;
   /** The time that the search took in earlier processes, in seconds. */
   secondsBefore = 0;
   /** Whether a property of the ends of runs has read the messages in those processes, see `judgeAgain`. */
@@ -60,10 +75,11 @@ export class Checkpoints {
   #failure: string | null = null;
 
   /** Continues the search if its file exists. @throws CheckpointError if that belongs to another search */
-  constructor(place: CheckpointPlace, system: System, explorer: Explorer) {
+  constructor(place: CheckpointPlace, system: System, explorer: Explorer, sampler?: PathSampler) {
     this.#place = place;
     this.#system = system;
     this.#explorer = explorer;
+    this.#sampler = sampler;
     if (system.memory === undefined)
       throw new CheckpointError("a search with reductions, or with properties of whole runs, can't be continued later");
     if (existsSync(place.file)) this.#load();
@@ -107,6 +123,7 @@ export class Checkpoints {
 
   #write(now: number): void {
     const { arrays, ...search } = this.#explorer.save();
+    const { depth, distinct } = this.#explorer;
     const head: Head = {
       format: FORMAT,
       identity: this.#place.identity,
@@ -114,6 +131,8 @@ export class Checkpoints {
       missingFields: this.#system.missingFields?.save() ?? [],
       fieldOrders: this.#system.fieldOrders?.save(),
       hasReadMessages: this.hadReadMessages || readsMessages(this.#system),
+      // The last level is not expanded yet, and the one before it only in part.
+      samplePaths: this.#sampler?.within(depth - 2, distinct) ?? [],
       search,
       seconds: this.secondsBefore + (now - this.#started) / 1000,
     };
@@ -157,6 +176,12 @@ export class Checkpoints {
     const lack = lackOfHeap(head.heap);
     if (lack !== null)
       throw new CheckpointError(`the checkpoint ${file} needs the heap that it was saved with: ${lack}`);
+    if (this.#sampler?.agreesWith(head.samplePaths ?? []) === false) {
+      const reason = "the same steps now lead to other states than when it was saved";
+      throw new CheckpointError(
+        `the checkpoint ${file} can't be continued: ${reason}. ${SAMPLE_ADVICE}, or do without it`,
+      );
+    }
     return head;
   }
 }

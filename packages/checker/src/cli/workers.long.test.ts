@@ -120,6 +120,29 @@ test.concurrent("a small model is explored by one, and a spec that can't be buil
   expect(code).toBe(EXIT.load);
 });
 
+test.concurrent("threads that number values in their own ways don't report that a broken property holds", async () => {
+  workplace.write(
+    "numbered.ts",
+    `import { model, spec, value } from "@quorate/checker";
+    const words = [""];
+    const ids = new Map();
+    const idOf = (word) => ids.getOrInsertComputed(word, () => words.push(word) - 1);
+    const add = ({ id }, { letter }) => (words[id].length < 13 ? { id: idOf(words[id] + letter) } : undefined);
+    const build = () => model({ id: value(0) }, {
+      actions: (action) => ({ add: action({ letter: ["a", "b"] }, add) }),
+      always: { isMixed: ({ id }) => words[id] !== "b".repeat(13) },
+      deadlock: "allowed",
+    });
+    export default spec({ about: "Words.", build });`,
+  );
+  for (const bound of [[], ["--max-depth", "13"]]) {
+    const { stdout, stderr, code } = await workplace.check("run", "numbered.ts", "--workers", "2", ...bound);
+    expect(stderr).toContain("the same steps lead to other states in each of its threads");
+    expect(stdout).not.toContain("holds");
+    expect(code).toBe(EXIT.evaluation);
+  }
+});
+
 test.concurrent("Ctrl-C ends all of them with a report", async () => {
   const { stdout, code } = await workplace.checkUntilUnderWay(["run", "endless.ts", "--workers", "2"], (child) => {
     child.kill("SIGINT");

@@ -1,7 +1,6 @@
 /** A search of a cluster's first states that prefers those with something new, and ends soon however the states grow. */
 
-import type { System } from "../engine/system.ts";
-import { enter, successorsOf } from "../trace/trace.ts";
+import { successorsIfAny } from "../trace/trace.ts";
 import type { Successor } from "../trace/trace.ts";
 import type { ClusterSystem } from "./system.ts";
 
@@ -121,15 +120,5 @@ class SeenParts {
     }
     if (links === null) for (const id of words.subarray(slots)) this.#messages.add(outcomes.envelopes.value(id));
     return isNew || this.#messages.size > before;
-  }
-}
-
-/** None if a function throws: the search itself finds the shortest way to that, and reports it. */
-function successorsIfAny(system: System, state: Successor | null): readonly Successor[] {
-  try {
-    if (state !== null) enter(system, state);
-    return successorsOf(system, state === null);
-  } catch {
-    return [];
   }
 }

@@ -51,6 +51,19 @@ export function successorsOf(system: System, initial: boolean): readonly Success
   return collected((sink) => (initial ? system.initial(sink) : system.successors(sink)));
 }
 
+/**
+ * The successors of `state`, or the initial states for null. None if a function throws: the search itself finds the shortest way to that,
+ * and reports it.
+ */
+export function successorsIfAny(system: System, state: Successor | null): readonly Successor[] {
+  try {
+    if (state !== null) enter(system, state);
+    return successorsOf(system, state === null);
+  } catch {
+    return [];
+  }
+}
+
 /** Everything that `emit` emits. */
 export function collected(emit: (sink: Sink) => void): readonly Successor[] {
   const collector = new Collector();

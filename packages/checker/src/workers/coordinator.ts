@@ -6,6 +6,7 @@
 
 import type { Limits, LimitName } from "../engine/limits.ts";
 import type { RunResult } from "../run.ts";
+import { areAlike } from "../trace/sample-paths.ts";
 import { mergeResults } from "./merge.ts";
 import type { Order, Report } from "./share.ts";
 
@@ -82,6 +83,12 @@ export class Coordinator {
     if (this.isDivided) return mergeResults(results);
     const ended = results.find(({ limit }) => limit === null);
     return ended ?? results.find(({ fullHeap }) => fullHeap !== undefined) ?? (results[0] as RunResult);
+  }
+
+  /** Whether the searches that have ended mean the same by a state, as far as their sample paths show. */
+  get areAlike(): boolean {
+    const [first = [], ...others] = [...this.#results.values()].map(({ samplePaths }) => samplePaths ?? []);
+    return others.every((other) => areAlike(first, other));
   }
 
   /** Ends all searches once they have done the runs before a finding, in which they may still make an earlier one. */

@@ -3,6 +3,7 @@
 import { strayTimeout } from "../cluster/timers.ts";
 import type { Progress, RunResult } from "../run.ts";
 import { EXIT, UserError } from "../exit.ts";
+import { SAMPLE_ADVICE } from "../trace/sample-paths.ts";
 import { engineSource } from "./fresh-engine.ts";
 import { blameUncaught } from "../uncaught.ts";
 import { errorOf, moduleAt, startThread } from "./thread.ts";
@@ -10,6 +11,8 @@ import { Coordinator, NOT_CALLED } from "./coordinator.ts";
 import { hasSeenAll } from "./merge.ts";
 import type { Task, TaskMessage } from "./task.ts";
 import { setUpForSearches } from "./v8-settings.ts";
+
+const UNLIKE = `the same steps lead to other states in each of its threads. ${SAMPLE_ADVICE}, or run it without --workers`;
 
 /**
  * Runs a spec as `run` does, with the states divided among `workers` threads.
@@ -75,6 +78,7 @@ export async function runTogether(
       ),
     );
     const result = coordinator.result();
+    if (!coordinator.areAlike) throw new UserError(EXIT.evaluation, `${work.title}: ${UNLIKE}.`);
     const fault = hasSeenAll(result) ? strayTimeout(result.timers) : null;
     if (fault !== null) throw new UserError(EXIT.load, `${work.title}: ${fault}.`);
     return result;

@@ -1,0 +1,82 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import * as fc from "fast-check";
+import { expect, onTestFinished, test } from "vitest";
+import { model, value } from "../model/model.ts";
+import { run } from "../run.ts";
+import { systemOf } from "../subject.ts";
+import { randomCluster } from "../testing/random-cluster.ts";
+import { randomModel } from "../testing/random-model.ts";
+import { areAlike, PathSampler } from "./sample-paths.ts";
+
+/** Words of up to eight letters. The state has a word's number in a table, which each call of this function begins again. */
+function numberedWords(onWord: (word: string) => void = () => {}) {
+  const words = [""];
+  const idOf = (word: string): number => (words.includes(word) ? words.indexOf(word) : words.push(word) - 1);
+  return model(
+    { id: value<number>(0) },
+    {
+      actions: (action) => ({
+        add: action({ letter: ["a", "b"] }, ({ id }, { letter }) => {
+          const word = words[id] ?? "";
+          onWord(word);
+          return word.length < 8 ? { id: idOf(word + letter) } : undefined;
+        }),
+      }),
+      always: { isMixed: ({ id }) => words[id] !== "bbbbbbbb" },
+      deadlock: "allowed",
+    },
+  );
+}
+
+function checkpointPlace() {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-paths-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return { file: join(folder, "search"), identity: {} };
+}
+
+test("a checkpoint is refused by a copy of the spec that numbers values in another way, and stays for one that does not", async () => {
+  const [checkpoint, subject] = [checkpointPlace(), numberedWords()];
+  expect(await run(subject, { checkpoint, depthMax: 7 })).toMatchObject({ limit: "max-depth" });
+  await expect(run(numberedWords(), { checkpoint })).rejects.toThrow(
+    /can't be continued: the same steps now lead to other states .* such as one of ids/,
+  );
+  expect(await run(subject, { checkpoint })).toMatchObject({ verdict: "violated" });
+});
+
+test("paths expand no state beyond the levels, or beyond the constraint", () => {
+  const expanded = (levels: number, constraint: () => boolean): readonly number[] => {
+    const lengths = new Set<number>();
+    const subject = numberedWords((word) => lengths.add(word.length));
+    const bounded = { ...subject, options: { ...subject.options, constraint } };
+    new PathSampler(() => systemOf(bounded)).within(levels, 1_000);
+    return [...lengths];
+  };
+  expect(expanded(0, () => true)).toEqual([]);
+  expect(expanded(3, () => true)).toEqual([0, 1, 2]);
+  expect(expanded(3, () => false)).toEqual([]);
+});
+
+test("paths differ from each other, and are few beside the search", () => {
+  const sampler = new PathSampler(() => systemOf(numberedWords()));
+  expect([20, 400, 1e9].map((distinct) => sampler.within(9, distinct).length)).toEqual([1, 2, 30]);
+  expect(new Set(sampler.within(9, 1e9).map(String)).size).toBeGreaterThan(20);
+});
+
+test("copies of a pure spec agree, whatever each has computed before", async () => {
+  const subjects = fc.oneof(randomModel, randomCluster({ order: "none", loss: 1, duplication: 0 }));
+  const agree = fc.property(subjects, ({ subject }) => {
+    const samplerOf = () => new PathSampler(() => systemOf(subject()));
+    const used = samplerOf();
+    used.within(2, 400);
+    return samplerOf().agreesWith(used.within(6, 400));
+  });
+  await fc.assert(agree, { numRuns: 20 });
+});
+
+test("samples are compared as far as both go", () => {
+  expect(areAlike([[1, 2], [3]], [[1]])).toBe(true);
+  expect(areAlike([[1]], [[1, 2], [3]])).toBe(true);
+  expect(areAlike([[1], [3, 4]], [[1], [3, 5]])).toBe(false);
+});

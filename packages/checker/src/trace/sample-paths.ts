@@ -1,0 +1,85 @@
+/**
+ * A few fixed paths through a state space, which show whether two copies of a spec mean the same by a state.
+ *
+ * Each thread and each later process loads its own copy. If that keeps a table, such as one that numbers logs as they appear, every call gives
+ * the same result twice and seems pure. But the copies have met the logs in other orders, so equal states are different ones, and some are missed.
+ */
+
+import { move } from "../engine/system.ts";
+import type { System } from "../engine/system.ts";
+import { scrambled } from "../values/hash.ts";
+import { successorsIfAny } from "./trace.ts";
+import type { Successor } from "./trace.ts";
+
+/** For each path, and each state on it: the sum of the fingerprints of that state and the others that could have come in its place. */
+export type SamplePaths = readonly (readonly number[])[];
+
+/** What the user can do about paths that differ. */
+export const SAMPLE_ADVICE: string =
+  "A step may depend on nothing but its inputs: not on chance, the time, or a table that the spec fills as it runs, such as one of ids. " +
+  "Put the values themselves into the state";
+
+/** Another path is begun while all together have fewer states than this, and than a small part of the search. */
+const STATES_MAX = 300;
+const SEARCHED_A_STATE = 20;
+
+export class PathSampler {
+  readonly #open: () => System;
+  #system: System | undefined;
+
+  /** @param open makes a system for the paths alone, since that of a search has the results of another process, or counts its calls */
+  constructor(open: () => System) {
+    this.#open = open;
+  }
+
+  /** Paths through the first `levels` of a search with so many states. It has expanded those, so the paths take no step that it has not taken. */
+  within(levels: number, distinct: number): SamplePaths {
+    const statesMax = Math.min(STATES_MAX, distinct / SEARCHED_A_STATE);
+    const paths: (readonly number[])[] = [];
+    for (let states = 0; states < statesMax && levels > 0;) {
+      const path = this.#path(paths.length, 1 + levels);
+      paths.push(path);
+      states += path.length;
+    }
+    return paths;
+  }
+
+  /** Whether this copy of the spec has the same paths as another one. */
+  agreesWith(others: SamplePaths): boolean {
+    const own = others.map(({ length }, number) => this.#path(number, length));
+    return areAlike(own, others);
+  }
+
+  #path(number: number, statesMax: number): readonly number[] {
+    const system = (this.#system ??= this.#open());
+    const sums: number[] = [];
+    for (let state: Successor | null = null; sums.length < statesMax;) {
+      const choices = successorsIfAny(system, state);
+      sums.push(choices.reduce((sum, { lo }) => (sum + lo) | 0, 0));
+      state = chosen(choices, scrambled(scrambled(number + 1) + sums.length));
+      if (state === null || !isWithinConstraint(system, state)) break;
+    }
+    return sums;
+  }
+}
+
+/** Whether two samples are equal as far as both go. */
+export function areAlike(one: SamplePaths, other: SamplePaths): boolean {
+  return one.every((sums, number) => sums.every((sum, step) => (other[number]?.[step] ?? sum) === sum));
+}
+
+/** Chooses by fingerprints, since the order of successors depends on what a system has computed before. */
+function chosen(choices: readonly Successor[], salt: number): Successor | null {
+  const rank = ({ lo }: Successor): number => scrambled(lo ^ salt);
+  return choices.reduce<Successor | null>((best, one) => (best === null || rank(one) < rank(best) ? one : best), null);
+}
+
+function isWithinConstraint(system: System, state: Successor): boolean {
+  move(system.to, state);
+  try {
+    return system.constraint?.test() !== false;
+  } catch {
+    // The search reports that.
+    return false;
+  }
+}
