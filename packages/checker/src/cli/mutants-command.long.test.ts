@@ -22,6 +22,12 @@ test.concurrent("a mutant that is caught is shown with its trace, which replays 
   expect(replayed.code).toBe(EXIT.safety);
 });
 
+test.concurrent("a model after the spec's name is warned of, since it chooses no mutants", async () => {
+  const { stderr, code } = await workplace.check("mutants", "locks/mutex:two", "--only", "1");
+  expect(stderr).toContain('warning: each mutant has its own parameters, so ":two" chooses none. Use --only.');
+  expect(code).toBe(EXIT.ok);
+});
+
 test.concurrent.each([[["--only", "1", "locks/mutex"]], [["--only", "1", "survives", "locks"]]])(
   "a spec may follow the ids of --only: %s",
   async (words) => {

@@ -39,6 +39,10 @@ export async function mutantsCommand(spec: string | undefined, given: MutantsOpt
   const { word, options } = separated(spec, given, root);
   const selections = word === undefined ? null : selectIn(given.specs, word);
   for (const sentence of leftOutWarnings(selections ?? [])) plain.note(`quorate-check: warning: ${sentence}`);
+  const model = selections?.[0]?.model ?? null;
+  if (model !== null) {
+    plain.note(`quorate-check: warning: each mutant has its own parameters, so ":${model}" chooses none. Use --only.`);
+  }
   const specs = selections?.map(({ files }) => files) ?? listSpecs(root());
   const jobs: Job[] = [];
   for (const files of specs) for (const job of await mutantJobs(files, choiceOf(options))) jobs.push(job);
