@@ -190,7 +190,10 @@ describe("members", () => {
     expect(await memberListCommand(to(one.endpoint), false)).toBe(EXIT.ok);
     expect(printed).toContain(`| ${HEX.b} | started   | b    | http://10.0.0.2:2380 | http://`);
     expect(printed).toContain(`| 000000000000000c | unstarted |`);
-    expect(one.asked).toEqual([["MemberList", { linearizable: false, local: true }]]);
+    expect(one.asked).toEqual([
+      ["MemberList", { linearizable: false, local: true }],
+      ["Status", {}],
+    ]);
   });
 
   test("an addition prints how to start the new one", async () => {

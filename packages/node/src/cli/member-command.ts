@@ -2,12 +2,12 @@
 
 import { FLAGS } from "../config/flags.ts";
 import { readUrl } from "../config/urls.ts";
-import { ElsewhereError, withAnyMember, withMember } from "./client.ts";
+import { ElsewhereError, withAnyMember, withMember, withoutScheme } from "./client.ts";
 import type { Connection, MemberClient } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
 import type { ExitCode } from "../exit.ts";
 import { howToStart } from "./how-to-start.ts";
-import { listMembers } from "./member-list.ts";
+import { currentList, listMembers } from "./member-list.ts";
 import { memberAdd, memberPromote, memberRemove, memberUpdate, moveLeader } from "./messages.ts";
 import type { MemberRow } from "./messages.ts";
 import { nextCommand, quoted } from "./next-command.ts";
@@ -16,7 +16,12 @@ import { demandOneCluster } from "./survey.ts";
 import { table } from "./table.ts";
 
 export async function memberListCommand(connection: Connection, isJson: boolean): Promise<ExitCode> {
-  const { members } = await withAnyMember(connection, listMembers);
+  const { members, leaderless } = await currentList(connection);
+  if (leaderless !== null) {
+    process.stderr.write(
+      `quorate: warning: this is the list of ${withoutScheme(leaderless)}, which has no leader, and may have missed changes.\n`,
+    );
+  }
   if (isJson) {
     print(
       JSON.stringify(

@@ -38,6 +38,47 @@ test.each<readonly [string, (connection: Connection) => Promise<ExitCode>]>([
   });
 });
 
+/** A member whose list has only `name`. */
+async function knowing(name: string, leader: string, clusterId = header.cluster_id): Promise<string> {
+  const own = { ...header, cluster_id: clusterId };
+  const stub = await startStub({
+    MemberList: (): object => ({ header: own, members: [{ ID: "10", name, clientURLs: [`http://${stub.endpoint}`] }] }),
+    Status: () => ({ header: own, leader }),
+  });
+  onTestFinished(() => stub.stop());
+  return stub.endpoint;
+}
+
+test.each([
+  ["member list", memberListCommand],
+  ["status", statusCommand],
+])("%s prefers the list of a member with a leader, if it is of the same cluster", async (_, command) => {
+  const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const shown = async (...endpoints: readonly string[]): Promise<unknown> => {
+    await command(to(...endpoints), true);
+    return JSON.parse(String(write.mock.lastCall?.[0]));
+  };
+  const [cutOff, led, stranger] = [
+    await knowing("old", "0"),
+    await knowing("new", "10"),
+    await knowing("x", "10", "7"),
+  ];
+  expect(await shown(cutOff, stranger, led)).toMatchObject([{ name: "new" }]);
+  expect(await shown(cutOff, stranger, await knowing("older", "0"))).toMatchObject([{ name: "old" }]);
+});
+
+test("member list warns if the list is from a member without a leader", async () => {
+  vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const warn = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  const cutOff = await knowing("old", "0");
+  await memberListCommand(to(cutOff, await knowing("new", "10")), false);
+  expect(await memberListCommand(to(cutOff), false)).toBe(EXIT.ok);
+  expect(warn.mock.calls).toEqual([
+    [`quorate: warning: this is the list of ${cutOff}, which has no leader, and may have missed changes.\n`],
+  ]);
+});
+
 test("the next endpoint is asked after one that has no list of members yet", async () => {
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
   const a = { ID: "10", name: "a", peerURLs: [], clientURLs: [], isLearner: false };

@@ -1,8 +1,8 @@
 /** `quorate status`: show the state of each member. */
 
-import { listMembers } from "./member-list.ts";
+import { currentList, listMembers } from "./member-list.ts";
 import { memberStatus, NO_ID } from "./messages.ts";
-import type { MemberRow, StatusRow } from "./messages.ts";
+import type { MemberList, MemberRow, StatusRow } from "./messages.ts";
 import { UnreachableError, withAnyMember, withMember, withoutScheme } from "./client.ts";
 import type { Connection } from "./client.ts";
 import { EXIT, UserError } from "../exit.ts";
@@ -22,8 +22,8 @@ export type Found = {
 
 export async function statusCommand(connection: Connection, isJson: boolean): Promise<ExitCode> {
   const endpoints = connection.endpoints.length > 1 ? connection.endpoints : [];
-  const [{ clusterId, found }, answers] = await withStatuses({ ...connection, endpoints }, () =>
-    findCluster(connection),
+  const [{ clusterId, found }, answers] = await withStatuses({ ...connection, endpoints }, async () =>
+    findCluster(await currentList(connection), connection),
   );
   process.stdout.write(isJson ? `${JSON.stringify(found.map(toJson), null, 2)}\n` : `${tableOf(found)}\n`);
   for (const { endpoint, status } of answers.filter((one) => one.status.header.cluster_id !== clusterId)) {
@@ -37,13 +37,13 @@ export async function statusCommand(connection: Connection, isJson: boolean): Pr
 
 /** All members in the list of the first endpoint that answers, each with its own status. */
 export async function findMembers(connection: Connection): Promise<readonly Found[]> {
-  return (await findCluster(connection)).found;
+  return (await findCluster(await withAnyMember(connection, listMembers), connection)).found;
 }
 
 async function findCluster(
+  { header, members }: MemberList,
   connection: Connection,
 ): Promise<{ readonly clusterId: string; readonly found: readonly Found[] }> {
-  const { header, members } = await withAnyMember(connection, listMembers);
   const clusterId = header.cluster_id;
   if (members.some(({ clientURLs }) => clientURLs.length > 0))
     return {
