@@ -22,11 +22,11 @@ export function loopThrough(graph: Edges, tasks: Tasks, component: Int32Array, e
   const racing = graph.races.isEmpty ? [] : transitionsWithin(graph, component, (state) => inside.has(state));
   for (const transition of racing) for (const task of graph.races.of(transition).due) owed.add(task);
   owed.delete(NO_TASK);
-  /** The tasks that a transition satisfies, by itself or by the state that it leads to. */
-  const satisfiedBy = (transition: number): readonly number[] => {
-    const possible = possibleIn(targetOf(transition));
-    const done = new Set([taskOf(transition), graph.races.of(transition).winner]);
-    return [...owed].filter((task) => done.has(task) || (!tasks.isStrong(task) && !possible.has(task)));
+  const doneBy = (transition: number): readonly number[] => [taskOf(transition), graph.races.of(transition).winner];
+  /** The owed tasks that a state satisfies, since they are weakly fair and impossible there. */
+  const excusedIn = (state: number): readonly number[] => {
+    const possible = possibleIn(state);
+    return [...owed].filter((task) => !tasks.isStrong(task) && !possible.has(task));
   };
 
   /** The shortest path within the component from a state to the first transition that is wanted. */
@@ -53,11 +53,20 @@ export function loopThrough(graph: Edges, tasks: Tasks, component: Int32Array, e
   const follow = (path: readonly number[]): void => {
     for (const transition of path) {
       loop.push(transition);
-      for (const task of satisfiedBy(transition)) owed.delete(task);
       at = targetOf(transition);
+      for (const task of [...doneBy(transition), ...excusedIn(at)]) owed.delete(task);
     }
   };
-  while (owed.size > 0) follow(pathTo(at, (transition) => satisfiedBy(transition).length > 0));
+  /** The states that satisfy no owed task. They never will, since no task is added. */
+  const useless = new Set<number>();
+  const satisfiesAny = (transition: number): boolean => {
+    if (doneBy(transition).some((task) => owed.has(task))) return true;
+    const target = targetOf(transition);
+    if (!useless.has(target) && excusedIn(target).length > 0) return true;
+    useless.add(target);
+    return false;
+  };
+  while (owed.size > 0) follow(pathTo(at, satisfiesAny));
   if (at !== entry || loop.length === 0) follow(pathTo(at, (transition) => targetOf(transition) === entry));
   return loop;
 }

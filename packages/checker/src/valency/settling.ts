@@ -28,7 +28,7 @@ export function findSettling(graph: Graph, events: Int32Array, labels: Int32Arra
       const target = targets[transition] as number;
       if (target !== OUTSIDE && isBivalent(labels[target] as number)) continue;
       const event = events[transition] as number;
-      const outcome = search.outcome(state, event);
+      const outcome = search.outcome(state, event, isBounded);
       if (outcome === "settled") return { found: { state, event }, isBounded: false };
       if (outcome === "beyond") isBounded = true;
     }
@@ -57,8 +57,11 @@ class Postponement {
   /**
    * Searches the states that can be reached without the event. It is enough to go through bivalent ones, since no other leads
    * back to them. An event that is no longer possible in one of them has lost its effect, as a message that its receiver ignores.
+   *
+   * @param takesBeyond whether "beyond" will do, though the rest of the search might find a bivalent state. The search then goes
+   * depth first, since that reaches the model's bound far sooner.
    */
-  outcome(from: number, event: number): "bivalent" | "beyond" | "settled" {
+  outcome(from: number, event: number, takesBeyond: boolean): "bivalent" | "beyond" | "settled" {
     const first = this.#graph.first.words;
     const targets = this.#graph.targets.words;
     const queue = this.#queue;
@@ -67,8 +70,8 @@ class Postponement {
     let mayBeBeyond = false;
     queue[found++] = from;
     this.#foundBy[from] = search;
-    for (let at = 0; at < found; at++) {
-      const state = queue[at] as number;
+    for (let at = 0; at < found;) {
+      const state = queue[takesBeyond ? --found : at++] as number;
       let isPossible = false;
       for (let transition = first[state] as number; transition < (first[state + 1] as number); transition++) {
         const target = targets[transition] as number;
@@ -83,6 +86,7 @@ class Postponement {
         }
       }
       if (!isPossible) return "bivalent";
+      if (mayBeBeyond && takesBeyond) break;
     }
     return mayBeBeyond ? "beyond" : "settled";
   }
