@@ -58,14 +58,11 @@ function stateOf(system: ClusterSystem, run: FirstSteps, slots: Int32Array, isSe
     histories.words.subarray(run.histories * histories.count, (run.histories + 1) * histories.count),
     historyAt,
   );
-  const bag: number[] = [];
-  for (const envelope of isSet ? new Set(run.inFlight) : run.inFlight) {
-    if (links === null) {
-      bag.push(envelope);
-    } else {
-      const link = links.linkOf(envelope);
-      slots[linksAt + link] = links.append(link, slots[linksAt + link] as number, envelope);
-    }
+  const inFlight = [...(isSet ? new Set(run.inFlight) : run.inFlight)];
+  const bag = links === null ? inFlight : [];
+  if (links !== null) {
+    const byLink = Map.groupBy(inFlight, (envelope) => links.linkOf(envelope));
+    for (const [link, envelopes] of byLink) slots[linksAt + link] = links.queueOf(link, envelopes);
   }
 
   let { lo, hi } = fingerprintOf(slots, (slot) => system.tableOf(slot));

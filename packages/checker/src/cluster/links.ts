@@ -41,6 +41,11 @@ export class Links {
     return this.#link(link).append(queue, envelope);
   }
 
+  /** The queue with these messages. Unlike `append`, it makes none of the shorter ones. */
+  queueOf(link: number, envelopes: readonly number[]): number {
+    return this.table(link).internOfFrozen(envelopes.map((envelope) => this.#outcomes.envelopes.value(envelope)));
+  }
+
   /** The next message, or ABSENT if the queue is empty. */
   head(link: number, queue: number): number {
     return queue === EMPTY ? ABSENT : this.#link(link).head(queue);

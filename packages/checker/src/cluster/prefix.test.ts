@@ -12,7 +12,9 @@ import { prefixRules, withPrefix } from "../testing/random-prefix.ts";
 import { scriptedCluster, send, set } from "../testing/scripted.ts";
 import type { Scripted, ScriptedOptions } from "../testing/scripted.ts";
 import { successorsOf } from "../trace/trace.ts";
+import { Hasher } from "../values/hash.ts";
 import type { Cluster, ClusterNode } from "./cluster.ts";
+import { ClusterSystem } from "./system.ts";
 
 /** When her timer fires, ann sends z and then a. Bob answers z with y, and sets his alarm. */
 const SCRIPTS = {
@@ -180,4 +182,14 @@ describe("a wrong prefix", () => {
     const { message } = failureOf(await run(after([go, { lose: () => {} }])));
     expect(message).toMatch(/^prefix\[1\]\.lose .*true or false/);
   });
+});
+
+test("the messages that a prefix leaves on a fifo link make one queue, and not one for each length", () => {
+  const subject = scriptedCluster(
+    { ann: { start: [set("go")], go: [send("bob", "z"), set("go")] }, bob: {} },
+    { network: { order: "fifo" }, timeouts: 0, prefix: Array.from({ length: 20 }, () => go) },
+  );
+  const system = new ClusterSystem(subject, new Hasher(0));
+  successorsOf(system, true);
+  expect(system.links?.table(1).values.map(({ length }) => length)).toEqual([0, 20]);
 });
