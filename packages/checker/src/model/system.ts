@@ -35,7 +35,7 @@ import type { MissingFields } from "../values/missing-fields.ts";
 import { callTwice, givenAtOnce, internResult, show } from "../values/purity.ts";
 import { ADDED_AT, END, HI, LO, REMOVED_AT, SLOTS } from "./change-words.ts";
 import type { Changes } from "./change-words.ts";
-import { choicesOf } from "./choices.ts";
+import { choicesOf, demandRoomForChoices } from "./choices.ts";
 import { ExpandedState } from "./expanded-state.ts";
 import { modelTasks } from "./fairness.ts";
 import { Guards } from "./guards.ts";
@@ -117,6 +117,7 @@ export class ModelSystem implements System {
       areSame: areSameChanges,
     };
     this.actions = Object.keys(model.actions);
+    demandRoomForChoices(model.actions);
     this.#instances = Object.values(model.actions).flatMap((definition, action) =>
       choicesOf(definition.exists).map((choice) => {
         const name = `action ${this.actions[action]}${Object.keys(choice).length > 0 ? ` of ${encode(choice)}` : ""}`;
