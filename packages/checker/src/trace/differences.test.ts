@@ -75,3 +75,26 @@ test.each<[string, Parameters<typeof differences>, ReturnType<typeof differences
 ])("%s", (_, [before, after], expected) => {
   expect(differences(before, after)).toEqual(expected);
 });
+
+test("added and removed items turn one list into the other, as bags", async () => {
+  const list = fc.array(fc.nat(3), { maxLength: 8 });
+  const balances = fc.property(list, list, (before, after) => {
+    const items = (type: string) =>
+      differences(before, after).flatMap((one) => (one.type === type && "item" in one ? [one.item] : []));
+    expect([...before, ...items("added")].toSorted()).toEqual([...after, ...items("removed")].toSorted());
+    expect(items("added").filter((item) => items("removed").includes(item))).toEqual([]);
+  });
+  await fc.assert(balances, { numRuns: 500 });
+});
+
+test("the items that two long lists share are not read", () => {
+  let reads = 0;
+  const shared = Array.from(
+    { length: 100 },
+    (_, n) => new Proxy(message(n), { ownKeys: (it) => (reads++, Object.keys(it)) }),
+  );
+  expect(differences({ network: shared }, { network: shared.toSpliced(50, 0, message(-1)) })).toEqual([
+    { path: "network", type: "added", item: message(-1) },
+  ]);
+  expect(reads).toBeLessThan(10);
+});

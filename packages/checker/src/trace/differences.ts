@@ -1,5 +1,6 @@
 import type { Plain } from "@quorate/core";
 import { encode } from "../values/encode.ts";
+import { compare } from "../values/equal.ts";
 import { isArray, isRecord } from "./show.ts";
 
 /** A field's change, or the items added to and removed from a list. */
@@ -18,7 +19,7 @@ export type Difference =
  * If a single item changed that is not a message, its fields are compared.
  */
 export function differences(before: Plain | undefined, after: Plain | undefined, path = ""): readonly Difference[] {
-  if (before !== undefined && after !== undefined && encode(before) === encode(after)) return [];
+  if (before !== undefined && after !== undefined && isSame(before, after)) return [];
   if (isRecord(before) && isRecord(after) && haveFieldsInCommon(before, after) && !isOtherStatus(before, after, path)) {
     const fields = [...new Set([...Object.keys(before), ...Object.keys(after)])];
     return fields.flatMap((field) =>
@@ -28,8 +29,9 @@ export function differences(before: Plain | undefined, after: Plain | undefined,
   if (before !== undefined && after !== undefined && isArray(before) && isArray(after)) {
     const at = onlyChange(before, after);
     if (at >= 0) return differences(before[at], after[at], `${path}[${at}]`);
-    const removed = bagDifference(before, after).map((item) => ({ path, type: "removed", item }) as const);
-    const added = bagDifference(after, before).map((item) => ({ path, type: "added", item }) as const);
+    const [old, fresh] = withoutSameEnds(before, after);
+    const removed = bagDifference(old, fresh).map((item) => ({ path, type: "removed", item }) as const);
+    const added = bagDifference(fresh, old).map((item) => ({ path, type: "added", item }) as const);
     const reordered = removed.length + added.length === 0;
     return reordered ? [{ path, type: "changed", before, after }] : [...removed, ...added];
   }
@@ -57,7 +59,7 @@ function isOtherStatus(before: Fields, after: Fields, path: string): boolean {
 /** The only index at which two lists differ, if both items are records and not messages; otherwise -1. */
 function onlyChange(before: readonly Plain[], after: readonly Plain[]): number {
   if (before.length !== after.length) return -1;
-  const changed = before.flatMap((item, index) => (encode(item) === encode(after[index]) ? [] : [index]));
+  const changed = before.flatMap((item, index) => (isSame(item, after[index]) ? [] : [index]));
   const [at = -1] = changed;
   const records = [before[at], after[at]];
   return changed.length === 1 && records.every((item) => isRecord(item) && !isMessage(item)) ? at : -1;
@@ -71,11 +73,23 @@ type Fields = { readonly [field: string]: Plain };
 
 /** The items of `items` that remain after each of `others` has removed one equal item. */
 function bagDifference(items: readonly Plain[], others: readonly Plain[]): readonly Plain[] {
-  const left = others.map(encode);
-  return items.filter((item) => {
-    const at = left.indexOf(encode(item));
-    if (at < 0) return true;
-    left.splice(at, 1);
-    return false;
-  });
+  const left = Map.groupBy(others, (item) => encode(item));
+  return items.filter((item) => left.get(encode(item))?.pop() === undefined);
+}
+
+/** Two lists without the items with which both begin and end. A step changes few items, however many there are. */
+function withoutSameEnds(
+  one: readonly Plain[],
+  other: readonly Plain[],
+): readonly [readonly Plain[], readonly Plain[]] {
+  const most = Math.min(one.length, other.length);
+  let [head, tail] = [0, 0];
+  while (head < most && isSame(one[head], other[head])) head++;
+  while (head + tail < most && isSame(one.at(-1 - tail), other.at(-1 - tail))) tail++;
+  return [one.slice(head, one.length - tail), other.slice(head, other.length - tail)];
+}
+
+/** Quick for the parts that states of a trace share. */
+function isSame(one: Plain | undefined, other: Plain | undefined): boolean {
+  return compare(one, other) !== "different";
 }
