@@ -13,7 +13,7 @@ import { varietyOf } from "./report/variety.ts";
 import type { Variety } from "./report/variety.ts";
 import type { SamplePaths } from "./trace/sample-paths.ts";
 import type { Trace } from "./trace/trace.ts";
-import { enterLastStep, traceOf } from "./trace/trace.ts";
+import { enterLastStep, traceOf, traceOnDemand } from "./trace/trace.ts";
 import type { ValencyFindings } from "./valency/result.ts";
 import type { OrdersOfPart } from "./workers/compared-orders.ts";
 import type { FieldsSeen } from "./values/missing-fields.ts";
@@ -218,7 +218,8 @@ function propertiesOf(
     const path = reached.get(name);
     if (path === undefined)
       return { name, kind: "sometimes", verdict: ending === null ? "unreached" : "unknown", trace: null };
-    return { name, kind: "sometimes", verdict: "reached", trace: isBrief ? null : traceOf(system, path) };
+    const shown = isBrief ? null : traceOnDemand(path.length, () => traceOf(system, path));
+    return { name, kind: "sometimes", verdict: "reached", trace: shown };
   });
   const quiescent = system.quiescent.map(({ name }): PropertyResult => {
     const broken = violated?.kind === "quiescent" && violated.name === name;

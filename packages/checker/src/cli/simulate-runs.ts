@@ -8,7 +8,7 @@ import { reportSimulation, simulationJson } from "../report/simulation.ts";
 import { reportTrace, titleOf } from "../report/text.ts";
 import { SubjectError } from "../run.ts";
 import { simulate } from "../simulation/simulate.ts";
-import type { SimulationLimits, SimulationResult } from "../simulation/simulate.ts";
+import type { SimulationLimits, SimulationProgress, SimulationResult } from "../simulation/simulate.ts";
 import type { Spec } from "../spec.ts";
 import { count } from "../report/console.ts";
 import type { Console } from "../report/console.ts";
@@ -66,10 +66,7 @@ export async function simulateAndReport(
   const simulation = simulate(
     subject,
     limits,
-    ({ runs, steps, distinct, seconds }) =>
-      console.progressLine(
-        `${title}  ${count(runs)} runs, ${count(steps)} steps, ${count(distinct)} distinct, ${seconds.toFixed(0)} s`,
-      ),
+    (progress) => console.progressLine(`${title}  ${progressText(progress)}`),
     signal,
   );
   const result = await afterUncaught(simulation).catch((error: unknown) => {
@@ -99,4 +96,12 @@ function repeated({ set = [], maxDepth }: SimulateOptions): readonly string[] {
     ...set.flatMap((word) => ["--set", word]),
     ...(maxDepth === undefined ? [] : ["--max-depth", String(maxDepth)]),
   ];
+}
+
+function progressText({ runs, steps, distinct, seconds, shortenedTo }: SimulationProgress): string {
+  const work =
+    shortenedTo === undefined
+      ? `${count(runs)} runs, ${count(steps)} steps, ${count(distinct)} distinct`
+      : `shortening a counterexample, ${count(shortenedTo)} steps so far`;
+  return `${work}, ${seconds.toFixed(0)} s`;
 }

@@ -224,3 +224,11 @@ test("a timer that only longer runs set is not taken for a misspelt one", async 
   expect(coverage.find(({ part }) => part === "nodes.a")?.values).toBe(2);
   await expect(briefly({ hartbeat: 1 })).rejects.toThrow("names hartbeat, a timer that no node sets");
 });
+
+test("progress tells how short a trace has become", async () => {
+  const lengths: (number | undefined)[] = [];
+  await simulate(counters({ always: { isLow: ({ a }) => (a as number) < 5 } }), RUNS, (now) =>
+    lengths.push(now.shortenedTo),
+  );
+  expect([lengths[0], lengths.at(-1)]).toEqual([undefined, 5]);
+});

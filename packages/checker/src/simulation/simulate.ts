@@ -23,7 +23,7 @@ import type { PropertyResult, RunResult } from "../run.ts";
 import { open, SubjectError } from "../run.ts";
 import { replay } from "../trace/replay.ts";
 import type { ReplayResult } from "../trace/replay.ts";
-import { successorsOf } from "../trace/trace.ts";
+import { successorsOf, traceOnDemand } from "../trace/trace.ts";
 import type { Trace } from "../trace/trace.ts";
 import { Turns, watchdogFor } from "../watchdog.ts";
 import type { Watchdog } from "../watchdog.ts";
@@ -58,6 +58,8 @@ export interface SimulationProgress {
   /** The number of different states seen. */
   readonly distinct: number;
   readonly seconds: number;
+  /** Only while the trace of a violation or a failure is shortened: its steps so far. */
+  readonly shortenedTo?: number;
 }
 
 export interface SimulationResult extends SimulationProgress {
@@ -154,7 +156,9 @@ export async function simulateWith(
   const mayGoOn = (): boolean => signal?.aborted !== true && performance.now() < end;
   // Each try to reach an endless call again would take the watchdog's whole time.
   const isToShorten = fault !== null && late === null;
-  const shortest = isToShorten ? await shortestOf(shorterPaths(system, path, fault), watchdog, mayGoOn) : null;
+  const onTurn = (best: readonly Move[] | null): void =>
+    onProgress({ ...progress(), shortenedTo: (best ?? path).length - 1 });
+  const shortest = isToShorten ? await shortestOf(shorterPaths(system, path, fault), watchdog, mayGoOn, onTurn) : null;
   const trace = fault === null ? null : traceOfPath(system, shortest ?? path);
   const properties = propertiesOf(system, runs.reached, fault, trace, watchdog);
   const ofHeap = hasFullHeap ? [fullHeapSentence()] : [];
@@ -224,9 +228,13 @@ async function shortestOf(
   paths: Generator<readonly Move[], void>,
   watchdog: Watchdog,
   mayGoOn: () => boolean,
+  onTurn: (shortest: readonly Move[] | null) => void,
 ): Promise<readonly Move[] | null> {
   const turns = new Turns(paths, TURN_MILLISECONDS);
-  while (!turns.isDone && mayGoOn() && watchdog(() => turns.take()) === null) await yieldToEvents();
+  while (!turns.isDone && mayGoOn() && watchdog(() => turns.take()) === null) {
+    onTurn(turns.last);
+    await yieldToEvents();
+  }
   return turns.last;
 }
 
@@ -260,7 +268,7 @@ function propertiesOf(
     }),
     ...system.sometimes.map(({ name }): PropertyResult => {
       const path = reached.get(name);
-      const shown = path === undefined ? null : traceOfPath(system, path);
+      const shown = path === undefined ? null : traceOnDemand(path.length, () => traceOfPath(system, path));
       return { name, kind: "sometimes", verdict: path === undefined ? "unknown" : "reached", trace: shown };
     }),
   ];

@@ -1,10 +1,11 @@
 import type { Plain } from "@quorate/core";
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Cluster, Network } from "../cluster/cluster.ts";
 import { Explorer } from "../engine/explorer.ts";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
+import { ModelSystem } from "../model/system.ts";
 import { naiveCluster, naiveExplore, naiveModel } from "../naive/index.ts";
 import type { NaiveSystem } from "../naive/index.ts";
 import { run } from "../run.ts";
@@ -144,4 +145,23 @@ test("a replay computes nothing beyond the path, where a function might throw", 
   const { verdict, properties } = await run(subject);
   expect(verdict).toBe("violated");
   expect(properties[0]?.trace?.map(({ state }) => state["n"])).toEqual([0, 1, 2, 3]);
+});
+
+test("the long trace of a reached property is only computed once a step is read", async () => {
+  const subject = model(
+    { n: value<number>(0) },
+    {
+      actions: (action) => ({ count: action(({ n }) => (n < 1_200 ? { n: n + 1 } : undefined)) }),
+      sometimes: { isFar: ({ n }) => n === 1_200 },
+      deadlock: "allowed",
+    },
+  );
+  const describeState = vi.spyOn(ModelSystem.prototype, "describeState");
+  onTestFinished(() => describeState.mockRestore());
+  const trace = (await run(subject)).properties[0]?.trace;
+  expect([trace?.length, describeState.mock.calls.length]).toEqual([1_201, 0]);
+  const copy = structuredClone(trace);
+  expect(copy?.[0]).toEqual({ action: null, state: { n: 0 } });
+  expect(copy?.at(-1)).toEqual({ action: { name: "count", details: {} }, state: { n: 1_200 } });
+  expect(describeState).toHaveBeenCalledTimes(1_201);
 });

@@ -25,6 +25,24 @@ export function traceOf(system: System, path: readonly number[]): Trace {
   });
 }
 
+/** A longer trace may take minutes and gigabytes, if its states grow with each step. */
+const STATES_AT_ONCE_MAX = 1_000;
+
+/** A trace of which most reports show only the length. If it is long, `compute` is called when a step is first read. */
+export function traceOnDemand(length: number, compute: () => Trace): Trace {
+  if (length <= STATES_AT_ONCE_MAX) return compute();
+  let whole: Trace | undefined;
+  const stepAt = (index: number): TraceStep => (whole ??= compute())[index] as TraceStep;
+  return Array.from({ length }, (_, index) => ({
+    get action(): TraceStep["action"] {
+      return stepAt(index).action;
+    },
+    get state(): StateDescription {
+      return stepAt(index).state;
+    },
+  }));
+}
+
 /** Moves the system to a path's last step: `from` is the state before it, if there is one, and `to` the state after it. */
 export function enterLastStep(system: System, path: readonly number[]): void {
   for (const [index, ordinal] of path.entries()) {
