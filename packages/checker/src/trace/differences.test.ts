@@ -81,7 +81,8 @@ test("added and removed items turn one list into the other, as bags", async () =
   const balances = fc.property(list, list, (before, after) => {
     const items = (type: string) =>
       differences(before, after).flatMap((one) => (one.type === type && "item" in one ? [one.item] : []));
-    expect([...before, ...items("added")].toSorted()).toEqual([...after, ...items("removed")].toSorted());
+    const bagOf = (...lists: readonly (readonly unknown[])[]) => Map.groupBy(lists.flat(), (item) => item);
+    expect(bagOf(before, items("added"))).toEqual(bagOf(after, items("removed")));
     expect(items("added").filter((item) => items("removed").includes(item))).toEqual([]);
   });
   await fc.assert(balances, { numRuns: 500 });
