@@ -4,8 +4,10 @@ import { expect, test } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
 import type { Cluster, ClusterOptions } from "../cluster/cluster.ts";
 import { ClusterSystem } from "../cluster/system.ts";
+import { Explorer } from "../engine/explorer.ts";
 import { compareReduced } from "../testing/reduced.ts";
 import { Hasher } from "../values/hash.ts";
+import { EquivalentLocals } from "./equivalent-locals.ts";
 import { Reduction } from "./reduction.ts";
 
 type Door = Signature & {
@@ -175,4 +177,30 @@ test("a message may lead to a state that is not plain data where it never arrive
     always: { open: () => true },
   });
   expect(compareReduced(town, 1_000)).toMatchObject({ full: 10, isReduced: true });
+});
+
+test.each([
+  [50, true],
+  [1_000, false],
+])("a counter up to %i needs a round for each value, and its classes are found: %s", (most, areFound) => {
+  type Counter = Signature & { readonly durable: null; readonly volatile: number };
+  const again = { type: "setTimer", timer: "tick" } as const;
+  // Only the last value but two has an output, so the two after it are equivalent.
+  const counter: Protocol<Counter> = {
+    name: "counter",
+    initial: () => null,
+    start: () => ({ state: { durable: null, volatile: 0 }, effects: [again] }),
+    step: (_, { durable, volatile }) => ({
+      state: { durable, volatile: Math.min(most, volatile + 1) },
+      effects:
+        volatile === most - 2 ? [again, { type: "send", to: door, message: { type: "done" }, after: "now" }] : [again],
+    }),
+  };
+  const deaf: Protocol<Counter> = { ...counter, step: (_, state) => ({ state, effects: [] }) };
+  const nodes = { clock: { protocol: counter, config: null }, door: { protocol: deaf, config: null } };
+  const system = new ClusterSystem(cluster<Counter>({ nodes, timeouts: "unlimited" }), new Hasher(0));
+  for (const explorer = new Explorer(system); !explorer.done;) explorer.advance(1_000);
+  const locals = new EquivalentLocals(system, () => false);
+  locals.begin();
+  expect(system.tableOf(0).values.some((_, local) => locals.of(0, local) !== local)).toBe(areFound);
 });

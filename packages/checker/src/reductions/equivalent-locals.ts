@@ -22,6 +22,9 @@ import { FAILS, NO_REACTION, Reactions } from "./reactions.ts";
 /** Finding the classes may take so many calls of protocols' functions. */
 const CALLS_MAX = 100_000;
 
+/** Dividing a node's classes may look at so many local states and reactions. A counter needs a round for each of its values. */
+const LOOKS_MAX = 500_000;
+
 /** In place of the next local state, if a function fails: with the present one, a class of its own. */
 const FAILED = -(2 ** 30);
 
@@ -118,18 +121,20 @@ export class EquivalentLocals {
     this.isRefuted = true;
   }
 
-  /** By local state: the number of its class. The first classes are divided until all in one react alike. */
+  /** By local state: the number of its class. The first classes are divided until all in one react alike. If that takes too long, each has its own. */
   #classesOf(node: number): readonly number[] {
     const table = this.#system.outcomes.locals[node] as Table<Local>;
     const reactions = this.#reactionsAt(node);
     let classes = numbered(table.values.map((local, id) => this.#firstClassOf(node, local, id)));
-    for (let size = 0; ;) {
+    const looksInRound = reactions.reduce((sum, own) => sum + 1 + own.length, 0);
+    for (let [size, looks] = [0, 0]; looks <= LOOKS_MAX; looks += looksInRound) {
       const marks = new Tuples();
       classes = numbered(reactions.map((own, local) => markOf(classes[local] as number, own, classes, marks)));
       const divided = new Set(classes).size;
       if (divided === size) return classes;
       size = divided;
     }
+    return [...classes.keys()];
   }
 
   /** By local state: its reactions, apart from those that leave it as it is. */
