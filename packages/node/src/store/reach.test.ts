@@ -1,5 +1,6 @@
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Page } from "../pages/page.ts";
 import { range } from "./range.ts";
 import { reachOf } from "./reach.ts";
 import { del, get, put, txn } from "./testing/requests.ts";
@@ -48,4 +49,13 @@ test("a limit still bounds the estimate, but not below the first keys", () => {
     get("x", "z", { limit: 1 }),
   ];
   expect(ops.map((op) => Math.floor(reachOf(state, op) / LARGE.length))).toEqual([0, 0, 1, 3]);
+});
+
+test("no large value is read to judge a transaction, since that has no pauses", () => {
+  const state = after(...["a", "c", "e", "g"].map((key) => put(key, LARGE)));
+  const reads = vi.spyOn(Page.prototype, "parts", "get");
+  onTestFinished(() => reads.mockRestore());
+  const ops = [del("a"), del("b"), put("c", "1"), put("d", "1"), get("e"), get("f"), del("g", "h")];
+  expect(ops.map((op) => Math.floor(reachOf(state, txn([op])) / LARGE.length))).toEqual([1, 0, 1, 0, 1, 0, 1]);
+  expect(reads).not.toHaveBeenCalled();
 });

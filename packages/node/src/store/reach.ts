@@ -1,7 +1,6 @@
 /** How much data a command reads. All members have all of it in memory at the same time. */
 
 import { UNFINISHED_MAX } from "./deletions.ts";
-import { keyOf } from "./keys.ts";
 import { byKey, byVersion, OVERHEAD_BYTES } from "./orders.ts";
 import type { VersionKey } from "./orders.ts";
 import { opsIn, OwnPuts } from "./own-puts.ts";
@@ -11,7 +10,7 @@ import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import { LEAF_BYTES_MAX } from "./tree/node.ts";
 import type { Order, Tree } from "./tree/node.ts";
-import { bytesBefore, bytesOfFirst, bytesOfLeaf, leafFor, rank } from "./tree/read.ts";
+import { bytesAt, bytesBefore, bytesOfFirst, bytesOfLeaf, leafFor, rank } from "./tree/read.ts";
 import { sampledSum } from "./tree/sample.ts";
 import type { Bytes, KeyRange, KeyValue, RangeOp, StoreCommand, StoreOp } from "./types.ts";
 import { countNow, keyAt, pastCount } from "./versions.ts";
@@ -86,7 +85,7 @@ function reachWithin(state: StoreState, op: StoreOp, isLeft: boolean, deleted: n
   switch (op.type) {
     case "put":
       // The former value moves to the history.
-      return bytesOf(keyOf(state, op.key)) * (op.ignoreValue ? 2 : 1);
+      return bytesNow(state, op.key) * (op.ignoreValue ? 2 : 1);
     case "range":
       return op.countOnly ? 0 : bytesRead(state, op, deleted);
     case "deleteRange":
@@ -106,7 +105,7 @@ export function leastBytesOf(state: StoreState, op: RangeOp): number {
 
 function bytesRead(state: StoreState, op: RangeOp, deleted: number): number {
   const isNow = op.revision <= 0;
-  if (op.rangeEnd === "") return bytesOf(isNow ? keyOf(state, op.key) : keyAt(state, op.key, op.revision));
+  if (op.rangeEnd === "") return isNow ? bytesNow(state, op.key) : bytesOf(keyAt(state, op.key, op.revision));
   const hasFirst = isLimitedFirst(op) || (orderOf(op) === null && !isFiltered(op));
   if (op.limit > 0 && hasFirst && isNow) return Math.min(bytesIn(state, op), bytesOfFirstIn(state, op, deleted));
   const bytes = bytesIn(state, op) + (isNow ? 0 : pastBytesIn(state, op) + segmentBytesIn(state, op));
@@ -139,13 +138,18 @@ export function bytesSearched({ current }: StoreState, { key, rangeEnd }: KeyRan
   return largeAt(key) + (rangeEnd === "" ? 0 : largeAt(rangeEnd));
 }
 
+/** A command is judged without a pause, so its large values must not be read for that. */
+function bytesNow({ current }: StoreState, key: Bytes): number {
+  return bytesAt(byKey, current, key) ?? 0;
+}
+
 function bytesOf(kv: KeyValue | null): number {
   return kv === null ? 0 : byKey.bytesOf(kv);
 }
 
 /** The approximate size of a range's keys and values, O(log n). It is too small by at most `LEAF_BYTES_MAX`. */
 export function bytesIn(state: StoreState, range: KeyRange): number {
-  if (range.rangeEnd === "") return bytesOf(keyOf(state, range.key));
+  if (range.rangeEnd === "") return bytesNow(state, range.key);
   return bytesWithin(byKey, state.current, range, (key) => key);
 }
 

@@ -129,7 +129,7 @@ function faultOf(state: StoreState, { ops }: Path, fault: Fault): StoreError | n
 
 function putFault(state: StoreState, op: SingleOp): StoreError | null {
   if (op.type !== "put") return null;
-  if ((op.ignoreValue || op.ignoreLease) && keyOf(state, op.key) === null) return "keyNotFound";
+  if ((op.ignoreValue || op.ignoreLease) && countNow(state, rangeOf(op)) === 0) return "keyNotFound";
   return isLease(state, op) ? null : "leaseNotFound";
 }
 

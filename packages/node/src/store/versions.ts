@@ -9,14 +9,14 @@ import type { Segments } from "./segments/segments.ts";
 import { Pace, SLICE_KEYS } from "./slices.ts";
 import type { Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
-import { entriesBefore, entriesFrom, rank } from "./tree/read.ts";
+import { bytesAt, entriesBefore, entriesFrom, rank } from "./tree/read.ts";
 import type { Bytes, KeyRange, KeyValue } from "./types.ts";
 
 /** Of a key with more past versions, the one that counts is searched instead. */
 const VERSIONS_READ_MAX = 8;
 
 /** Whether `key` is in the range. It must not be before the range's first key. */
-function isBeforeEnd(key: Bytes, { key: first, rangeEnd }: KeyRange): boolean {
+export function isBeforeEnd(key: Bytes, { key: first, rangeEnd }: KeyRange): boolean {
   if (rangeEnd === "") return key === first;
   return rangeEnd === "\0" || key < rangeEnd;
 }
@@ -151,7 +151,7 @@ function afterKey(key: Bytes): Bytes {
 
 /** The number of current keys of a range, O(log n). */
 export function countNow(state: StoreState, { key, rangeEnd }: KeyRange): number {
-  if (rangeEnd === "") return keyOf(state, key) === null ? 0 : 1;
+  if (rangeEnd === "") return bytesAt(byKey, state.current, key) === null ? 0 : 1;
   const end = rangeEnd === "\0" ? state.current.count : rank(byKey, state.current, rangeEnd);
   return Math.max(0, end - rank(byKey, state.current, key));
 }

@@ -18,6 +18,14 @@ export function find<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | nu
   return entry !== null && order.compare(order.keyOf(entry), key) === 0 ? entry : null;
 }
 
+/** The size of the entry with this key, or null if there is none. A large entry is not read, since it has a leaf of its own. */
+export function bytesAt<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): number | null {
+  const leaf = leafFor(order, tree, key);
+  if (leaf.count === 1) return order.compare(itemAt(leaf.firsts, 0), key) === 0 ? leaf.bytes : null;
+  const entry = find(order, leaf, key);
+  return entry === null ? null : order.bytesOf(entry);
+}
+
 /** The last entry that is not after `key`, or null. */
 export function floor<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | null {
   let node = tree;
@@ -29,7 +37,7 @@ export function floor<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | n
   return position === 0 ? null : entryAt(run, position - 1);
 }
 
-/** The number of entries before `key`. */
+/** The number of entries before `key`. A large entry is not read for that. */
 export function rank<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): number {
   let [node, before] = [tree, 0];
   while ("children" in node) {
@@ -37,6 +45,7 @@ export function rank<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): number
     for (let left = 0; left < at; left++) before += itemAt(node.children, left).count;
     node = itemAt(node.children, at);
   }
+  if (node.count === 1) return order.compare(itemAt(node.firsts, 0), key) < 0 ? before + 1 : before;
   const parts = partsIn(node);
   const at = partOf(order, node.firsts, key);
   for (let left = 0; left < at; left++) before += itemAt(parts, left).length;
