@@ -24,14 +24,18 @@ export function leaseWithKeys(store: StoreState, id: LeaseId, life: LeaseTimeToL
   return piecesOf(encodeLife(life), keysFrom(store, id), (keys) => encodeLife({ keys: keys.map(bufferOf) }));
 }
 
-function* piecesOf(head: Uint8Array, items: Iterable<string>, encode: (some: readonly string[]) => Uint8Array): Pieces {
+function* piecesOf(
+  head: Uint8Array,
+  items: Iterable<string | null>,
+  encode: (some: readonly string[]) => Uint8Array,
+): Pieces {
   const pieces = [head];
   const pace = new Pace();
   let some: string[] = [];
   for (const item of items) {
-    some.push(item);
-    if (pace.onRead(item.length) === null) continue;
-    pieces.push(encode(some));
+    if (item !== null) some.push(item);
+    if (pace.onRead(item?.length ?? 0) === null) continue;
+    if (some.length > 0) pieces.push(encode(some));
     some = [];
     yield;
   }

@@ -25,10 +25,9 @@ export function* onLeaseRevoke(state: StoreState, { id }: { readonly id: LeaseId
   const kvs: KeyValue[] = [];
   const pace = new Pace();
   for (const key of keysFrom(state, id)) {
-    const kv = keyOf(draft.state, key);
-    if (kv === null) continue;
-    kvs.push(kv);
-    if (pace.onRead(byKey.bytesOf(kv)) === null) continue;
+    const kv = key === null ? null : keyOf(draft.state, key);
+    if (kv !== null) kvs.push(kv);
+    if (pace.onRead(kv === null ? 0 : byKey.bytesOf(kv)) === null) continue;
     const before = draft.state;
     draft = yield* deleteAll(draft, kvs.splice(0));
     onStep?.(before, draft.state);

@@ -149,12 +149,15 @@ export function leaseGrantOf(state: StoreState, id: LeaseId): number | null {
   return find(byLease, state.leases, id)?.grant ?? null;
 }
 
-/** The keys of a lease, in order. Attachments of deleted keys may be left while `deletions` has them. */
-export function* keysFrom(state: StoreState, id: LeaseId): Generator<Bytes, void> {
+/**
+ * The keys of a lease, in order. Attachments of deleted keys may be left while `deletions` has them: each gives null, so that the caller can
+ * pause among any number of them.
+ */
+export function* keysFrom(state: StoreState, id: LeaseId): Generator<Bytes | null, void> {
   const isCertain = state.deletions.length === 0;
   for (const { lease, key } of entriesFrom(byAttachment, state.attachments, { lease: id, key: "" })) {
     if (lease !== id) break;
-    if (isCertain || find(byKey, state.current, key)?.lease === id) yield key;
+    yield isCertain || find(byKey, state.current, key)?.lease === id ? key : null;
   }
 }
 

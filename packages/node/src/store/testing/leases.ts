@@ -8,5 +8,5 @@ export function leaseOf(
   id: LeaseId,
 ): { readonly id: LeaseId; readonly ttl: number; readonly keys: readonly Bytes[] } | null {
   const ttl = leaseTtlOf(state, id);
-  return ttl === null ? null : { id, ttl, keys: [...keysFrom(state, id)] };
+  return ttl === null ? null : { id, ttl, keys: [...keysFrom(state, id)].filter((key) => key !== null) };
 }
