@@ -15,6 +15,7 @@ export { storeMachine } from "./machine.ts";
 export { isSorted, keysInParts, surveyOf } from "./long-range.ts";
 export { range, rangeInSlices } from "./range.ts";
 export { wantsAll } from "./range-order.ts";
+export { quietUntil } from "./first-change.ts";
 export { membersIn } from "./manifest.ts";
 export { withMembers } from "./members.ts";
 export { isCrowdedFor, leastBytesOf, reachAtWorst, reachOf } from "./reach.ts";

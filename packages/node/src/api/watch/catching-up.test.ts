@@ -8,13 +8,16 @@ import { ApiClient } from "../testing/client.ts";
 import { serve } from "../testing/serve.ts";
 
 const LARGE = "v".repeat(600_000);
+const OTHERS = Array.from({ length: 4_500 }, () => put("other", "v"));
 
 test.each([
   // It does not read these values at all.
   ["large values of other keys", Array.from({ length: 20 }, () => put("other", LARGE)), 1],
   // Two values are more than the limit.
   ["large values that its filter leaves out", Array.from({ length: 20 }, () => put("key", LARGE)), 11],
-  ["many changes of other keys", Array.from({ length: 4_500 }, () => put("other", "v")), 5],
+  ["many changes that its filter leaves out", Array.from({ length: 4_500 }, () => put("key", "v")), 5],
+  // It goes from each change of its key to the next.
+  ["many changes of other keys", [...OTHERS, put("key", "v"), ...OTHERS], 2],
 ])("past %s", async (_, puts, turns) => {
   const served = await serve();
   const client = new ApiClient(served.address);

@@ -11,7 +11,7 @@
  */
 
 import type { Backend } from "../../server/backend.ts";
-import { compactedOf, eventsSince, Pace, revisionOf } from "../../store/index.ts";
+import { compactedOf, eventsSince, Pace, quietUntil, revisionOf } from "../../store/index.ts";
 import type { Bytes, Slices, StoreState } from "../../store/index.ts";
 import type { ApiMember } from "../member.ts";
 import type { UnreadRoom } from "../transport/unread-room.ts";
@@ -278,7 +278,9 @@ export class WatchHub {
       changes += 1;
       return index.hasAt(key);
     };
-    for (const part of eventsSince(store, from, isWanted, index.wantsPrevKvs)) {
+    // After a restart, thousands of streams may resume watches of keys that have not changed for long.
+    const ranges = firsts.keys().map(({ interest }) => interest.range);
+    for (const part of eventsSince(store, quietUntil(store, ranges, from), isWanted, index.wantsPrevKvs)) {
       yield* dispatch.take(part);
       if (!part.isLast) yield;
       else if (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= bytesMax) {
