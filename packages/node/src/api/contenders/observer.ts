@@ -37,7 +37,7 @@ export class Observer {
     const revision = revisionOf(store);
     while (this.#isOpen) {
       const found = (this.#shown === null ? null : versionAfter(store, this.#shown)) ?? line.first();
-      if (found === "unknown") return void line.search().then(this.show).catch(this.#fail);
+      if (found === "unknown") return void line.search().then(this.#showSoon).catch(this.#fail);
       const leader = this.#wasVacant && found !== null ? this.#asElected(store, found) : found;
       const isNew = leader !== null && leader.modRevision !== this.#shown?.modRevision;
       [this.#shown, this.#wasVacant] = [leader, leader === null];

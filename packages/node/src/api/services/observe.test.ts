@@ -173,6 +173,19 @@ describe("many clients of one election", () => {
     for (const seen of all) await seen.return();
   });
 
+  test("go on in the time that reads share after a search of the line", async () => {
+    const others = Array.from({ length: 1_000 }, (_, at) => put(`job/x${999 - at}`, `${at}`));
+    served.backend.apply(others);
+    const counts = counting();
+    const [request, answered] = open(served.address, "/v3/election/observe");
+    request.end(JSON.stringify({ name }));
+    const seen = lines(await answered);
+    await seen.next();
+    await seen.return();
+    // The request, the search, and the answer after it.
+    expect(counts()).toEqual([0, 3]);
+  });
+
   test("ask for a large leader in the same way, and for a small one at once", async () => {
     await campaign(10, "one");
     const counts = counting();

@@ -75,6 +75,25 @@ test("watchers of a closed stream leave over several turns", async () => {
   await expect.poll(() => rig.hub.figures.streams).toBe(0);
 });
 
+test("so do those of many streams that close together, though each has few", async () => {
+  const sessions = Array.from({ length: 20 }, () => crowd(undefined, 100).session);
+  const closeAll = (): void => sessions.forEach((session) => session.closed());
+  expect(await mostInTurn(() => rig.hub.figures.watchers, 0, closeAll)).toBeLessThanOrEqual(SLICE_KEYS);
+});
+
+test("streams whose timers fire together report progress over several turns, and not once they are closed", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const [gone, ...clients] = Array.from({ length: 21 }, () => crowd(() => ({ progressNotify: true }), 100));
+  const sent = (): number => clients.reduce((sum, { messages }) => sum + messages.length, 0);
+  const fire = (): void => {
+    vi.advanceTimersByTime(60_000);
+    gone?.session.closed();
+  };
+  expect(await mostInTurn(sent, 2_000, fire)).toBeLessThanOrEqual(SLICE_KEYS);
+  expect(gone?.messages).toEqual([]);
+});
+
 test("the writes during a delivery are one response for each watcher, and are encoded once", async () => {
   const client = crowd();
   const encodings = vi.spyOn(keyValues, "encodeEvent");

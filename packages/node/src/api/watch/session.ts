@@ -30,6 +30,9 @@ const PROGRESS_NOTIFY_MS = 10 * 60_000;
 /** Each watcher takes memory as long as its stream lives, and clients use one stream for all their watches. */
 const WATCHERS_MAX = 10_000;
 
+/** Work for more watchers of a stream waits for a slice of time, since hundreds of streams may have such work in one turn. */
+const WATCHERS_AT_ONCE_MAX = 10;
+
 const NO_PUT = 0;
 const NO_DELETE = 1;
 
@@ -51,6 +54,8 @@ export class WatchSession {
   #asked: { readonly first: number; readonly last: number } | null = null;
   /** Whether it is time for the regular reports of progress. */
   #isNotifyDue = false;
+  /** Whether their timer has fired, and they wait for a slice of time. */
+  #awaitsSlice = false;
   /** Resolves when there is room to send again. */
   #room: { readonly promise: Promise<void>; readonly resolve: () => void } | null = null;
   #progressTimer: NodeJS.Timeout | null = null;
@@ -87,6 +92,7 @@ export class WatchSession {
 
   closed(): void {
     if (this.#progressTimer !== null) clearInterval(this.#progressTimer);
+    this.#progressTimer = null;
     this.#room?.resolve();
     void this.#leave();
   }
@@ -96,6 +102,7 @@ export class WatchSession {
     // Nothing more is encoded for the watchers that are left.
     this.#isPaused = true;
     this.#reserve = null;
+    if (this.#watchers.size > WATCHERS_AT_ONCE_MAX && !hasTime()) await nextSlice();
     const pace = new Pace();
     for (const watcher of this.#watchers.values()) {
       this.#remove(watcher);
@@ -247,10 +254,18 @@ export class WatchSession {
 
   #startProgressTimer(): void {
     const ms = Math.min(this.#member.limits.progressNotifyMs ?? PROGRESS_NOTIFY_MS, TIMER_MS_MAX);
-    this.#progressTimer ??= setInterval(() => {
-      this.#isNotifyDue = true;
-      this.reportProgress();
-    }, ms).unref();
+    this.#progressTimer ??= setInterval(() => void this.#onProgressTimer(), ms).unref();
+  }
+
+  /** The timers of streams that were opened together fire together. */
+  async #onProgressTimer(): Promise<void> {
+    if (this.#awaitsSlice) return;
+    this.#awaitsSlice = true;
+    if (this.#watchers.size > WATCHERS_AT_ONCE_MAX) await nextSlice();
+    this.#awaitsSlice = false;
+    if (this.#progressTimer === null) return;
+    this.#isNotifyDue = true;
+    this.reportProgress();
   }
 
   /** Reports progress to watchers that have received nothing for a while. */
