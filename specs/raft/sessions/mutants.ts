@@ -51,7 +51,7 @@ export default mutants([
     about: "The most recently used session expires first, so a busy client loses its session.",
     source: "Ongaro 2014, section 6.3: sessions expire by a rule such as least recently used",
     file: sessions,
-    find: `sessions: [...others, session] };`,
+    find: `sessions: others.concat([session]) };`,
     replace: `sessions: [session, ...others] };`,
     parameters: { nodes: 1, elections: 0, rivals: 1 },
     property: "usedStay",
@@ -61,8 +61,8 @@ export default mutants([
     about: "A command of an expired session opens the session again, and is applied a second time.",
     source: "Ongaro 2014, section 6.3: what to do about clients whose sessions have expired",
     file: sessions,
-    find: `const found = before.sessions.find(({ session }) => session === name);`,
-    replace: `const found = before.sessions.find(({ session }) => session === name) ?? {
+    find: `const found = before.sessions.findLast(({ session }) => session === name);`,
+    replace: `const found = before.sessions.findLast(({ session }) => session === name) ?? {
     session: name,
     acknowledged: 0,
     results: [],

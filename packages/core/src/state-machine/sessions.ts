@@ -141,7 +141,7 @@ function onInvoke<M extends MachineSignature>(
   { session: name, sequence, acknowledged, command }: Invoke<M>,
   index: number,
 ): Application<WithSessions<M>> {
-  const found = before.sessions.find(({ session }) => session === name);
+  const found = before.sessions.findLast(({ session }) => session === name);
   if (found === undefined) return { state: before, result: { type: "expired" } };
   const session = acknowledge(found, acknowledged);
   if (sequence < session.acknowledged) return { state: used(before, session), result: { type: "acknowledged" } };
@@ -156,8 +156,10 @@ function onInvoke<M extends MachineSignature>(
 /** The state with the new `session` in place of the old one, as the most recently used. */
 function used<M extends MachineSignature>(before: SessionState<M>, session: Session<M>): SessionState<M> {
   if (before.sessions.at(-1) === session) return before;
-  const others = before.sessions.filter((other) => other.session !== session.session);
-  return { ...before, sessions: [...others, session] };
+  // Sessions that are used often are near the end.
+  const position = before.sessions.findLastIndex((other) => other.session === session.session);
+  const others = before.sessions.toSpliced(position, position < 0 ? 0 : 1);
+  return { ...before, sessions: others.concat([session]) };
 }
 
 function isRegister(value: Plain): value is Register {

@@ -149,7 +149,7 @@ function onRequest(
 ): Application<Once> {
   const { lineage, sessions: open, machine } = before;
   const named = namedBy(client);
-  const position = open.findIndex(({ session }) => session === named?.session);
+  const position = open.findLastIndex(({ session }) => session === named?.session);
   const session = open[position];
   if (named === null || named.lineage !== lineage || session === undefined) return refused(before, "sessionExpired");
   const invoke = { type: "invoke", session: named.session, sequence, acknowledged, command } as const;
