@@ -92,7 +92,6 @@ export class WatchSession {
 
   closed(): void {
     if (this.#progressTimer !== null) clearInterval(this.#progressTimer);
-    this.#progressTimer = null;
     this.#room?.resolve();
     void this.#leave();
   }
@@ -263,7 +262,6 @@ export class WatchSession {
     this.#awaitsSlice = true;
     if (this.#watchers.size > WATCHERS_AT_ONCE_MAX) await nextSlice();
     this.#awaitsSlice = false;
-    if (this.#progressTimer === null) return;
     this.#isNotifyDue = true;
     this.reportProgress();
   }
