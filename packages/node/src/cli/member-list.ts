@@ -1,10 +1,10 @@
 /** The list of members, as the commands get it. */
 
-import { EXIT, UserError } from "../exit.ts";
-import { ElsewhereError, NoDataError, withAnyMember } from "./client.ts";
+import { NoDataError, withAnyMember, withMember } from "./client.ts";
 import type { Connection, MemberClient } from "./client.ts";
 import { memberList, memberStatus, NO_ID } from "./messages.ts";
 import type { MemberList } from "./messages.ts";
+import { withStatuses } from "./survey.ts";
 
 /** @throws UserError (by rejection); NoDataError if the list is empty, as it is until a new member has heard from a leader */
 export async function listMembers(client: MemberClient): Promise<MemberList> {
@@ -22,19 +22,18 @@ export type FoundList = MemberList & { readonly leaderless: string | null };
  * @throws UserError (by rejection) if none answers
  */
 export async function currentList(connection: Connection): Promise<FoundList> {
-  const passed: FoundList[] = [];
-  try {
-    return await withAnyMember(connection, async (client) => {
-      const list = await listMembers(client);
-      const status = await client.call(memberStatus()).catch(() => null);
-      const isSameCluster = passed.every(({ header }) => header.cluster_id === list.header.cluster_id);
-      if (isSameCluster && status?.leader !== NO_ID) return { ...list, leaderless: null };
-      if (isSameCluster) passed.push({ ...list, leaderless: client.endpoint });
-      throw new ElsewhereError(EXIT.unavailable, `${client.endpoint} has no current list.`);
-    });
-  } catch (error) {
-    const [first] = passed;
-    if (first === undefined || !(error instanceof UserError)) throw error;
-    return first;
-  }
+  const first = await withAnyMember(connection, async (client): Promise<FoundList> => {
+    const list = await listMembers(client);
+    const status = await client.call(memberStatus()).catch(() => null);
+    return { ...list, leaderless: status?.leader === NO_ID ? client.endpoint : null };
+  });
+  if (first.leaderless === null) return first;
+  // All at once, since each one that is down takes the time for a connection.
+  const endpoints = connection.endpoints.slice(connection.endpoints.indexOf(first.leaderless) + 1);
+  const [, answers] = await withStatuses({ ...connection, endpoints }, ({ all }) => all);
+  const led = answers.find(
+    ({ status }) => status.leader !== NO_ID && status.header.cluster_id === first.header.cluster_id,
+  );
+  const list = led === undefined ? null : await withMember(led.endpoint, connection, listMembers).catch(() => null);
+  return list === null ? first : { ...list, leaderless: null };
 }
