@@ -1,17 +1,18 @@
 import * as fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { Page } from "../pages/page.ts";
 import { Sweeper } from "./compact.ts";
 import { eventsSince } from "./events.ts";
 import { quietUntil } from "./first-change.ts";
 import { storeMachine } from "./machine.ts";
 import { Segmenter } from "./segments/segmenter.ts";
-import { SLICE_KEYS } from "./slices.ts";
+import { SLICE_KEYS, whole } from "./slices.ts";
 import type { StoreState } from "./state.ts";
 import { del, put, txn } from "./testing/requests.ts";
 import { after, run } from "./testing/run.ts";
 import type { KeyRange } from "./types.ts";
 
-const others = txn(Array.from({ length: 20 }, (_, at) => put(`other/${at}`, "v")));
+const others = txn(Array.from({ length: 60 }, (_, at) => put(`other/${at}`, "v")));
 const only = (key: string): KeyRange => ({ key, rangeEnd: "" });
 
 function firstEventIn(state: StoreState, ranges: readonly KeyRange[], from: number): number {
@@ -43,7 +44,7 @@ test("it is the revision of the first event, whatever is in segments or swept", 
     for (let from = Math.max(1, state.compacted); from <= state.revision; from++) {
       for (const ranges of choices) {
         const expected = from === state.compacted ? from : firstEventIn(state, ranges, from);
-        expect(quietUntil(state, ranges, from), `${JSON.stringify(ranges)} from ${from}`).toBe(expected);
+        expect(whole(quietUntil(state, ranges, from)), `${JSON.stringify(ranges)} from ${from}`).toBe(expected);
       }
     }
   });
@@ -52,18 +53,25 @@ test("it is the revision of the first event, whatever is in segments or swept", 
 
 const many = txn(Array.from({ length: SLICE_KEYS + 1 }, (_, at) => put(`many/${at}`, "v")));
 
-test("an unfinished deletion is a change", () => {
-  const state = after(many, others, del("many/", "many0"));
-  expect(state.deletions).toHaveLength(1);
-  expect(quietUntil(state, [only("many/7")], 3)).toBe(4);
-});
-
 test.each([
   ["many keys", [many], [{ key: "many/", rangeEnd: "many0" }]],
-  ["many deleted keys", [many, del("many/", "many0")], [{ key: "many/", rangeEnd: "many0" }]],
+  ["an unfinished deletion", [many, del("many/", "many0")], [only("many/7")]],
+  ["many versions", Array.from({ length: 60 }, () => put("a", "v")), [only("a")]],
   ["many ranges", [], Array.from({ length: 200 }, (_, at) => only(`${at}`))],
   ["a large value", [put("large", "v".repeat(300_000))], [only("large")]],
 ])("it gives up on %s", (_, commands, ranges) => {
   const state = after(...commands, others);
-  expect(quietUntil(state, ranges, state.revision)).toBe(state.revision);
+  expect(whole(quietUntil(state, ranges, state.revision))).toBe(state.revision);
+});
+
+test("it reads no large value beside a range, and pauses after each range", () => {
+  const large = ["a", "c", "e", "a", "c", "e"].map((key) => put(key, "v".repeat(300_000)));
+  const state = after(...large, put("d1", "v"), others);
+  const reads = vi.spyOn(Page.prototype, "parts", "get");
+  onTestFinished(() => reads.mockRestore());
+  const absent = [only("b"), { key: "a0", rangeEnd: "c" }, only("f")];
+  expect(whole(quietUntil(state, absent, state.revision))).toBe(state.revision + 1);
+  expect([...quietUntil(state, absent, state.revision)]).toHaveLength(3);
+  whole(quietUntil(state, [{ key: "d", rangeEnd: "e" }], state.revision));
+  expect(reads.mock.contexts.filter((page) => page instanceof Page && page.bytes > 300_000)).toEqual([]);
 });

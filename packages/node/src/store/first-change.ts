@@ -1,45 +1,70 @@
 /** Finds the first change of a few keys by their versions, without reading the changes of all other keys. */
 
-import { pastAt, pastsFrom } from "./deletions.ts";
-import { byKey } from "./orders.ts";
+import { pastAt } from "./deletions.ts";
+import { byKey, byVersion } from "./orders.ts";
 import type { Past } from "./orders.ts";
+import type { Slices } from "./slices.ts";
 import type { StoreState } from "./state.ts";
-import type { KeyRange } from "./types.ts";
-import { changesSince, countNow, isBeforeEnd, versionsIn } from "./versions.ts";
+import type { Order, Tree } from "./tree/node.ts";
+import { bytesAround, entriesFrom, rank } from "./tree/read.ts";
+import type { Bytes, KeyRange } from "./types.ts";
+import { changesSince } from "./versions.ts";
 
-/** The search ends after so many ranges and versions, or bytes. It has no pauses, and should cost far less than reading the changes. */
+/** The search gives up after so many ranges and versions, since it should cost less than reading the changes. */
 const LOOKS_MAX = 128;
-const BYTES_MAX = 256 * 1024;
+
+/** It also gives up if it would have to read more of a tree for one range, as with a large value in it or before it. */
+const BYTES_MAX = 128 * 1024;
 
 /** So few changes are read sooner than any version. */
 const CHANGES_MIN = 16;
 
 /**
- * A revision from `from` on before which no key in `ranges` has changed since `from`. It is usually that of the first change, or the
- * next revision if there is none. It is `from` if the ranges have many versions.
+ * A revision from `from` on before which no key in `ranges` has changed since `from`. It is that of the first change, or the
+ * next revision if there is none. But it is `from` if finding that is not worth it.
  */
-export function quietUntil(state: StoreState, ranges: Iterable<KeyRange>, from: number): number {
-  // A deletion at the compacted revision leaves no version.
-  if (from <= state.compacted || changesSince(state, from - 1) < CHANGES_MIN) return from;
-  let [first, looks, bytes] = [state.revision + 1, 0, 0];
+export function* quietUntil(state: StoreState, ranges: readonly KeyRange[], from: number): Slices<number> {
+  // A deletion at the compacted revision leaves no version, and an unfinished one has not moved its versions yet.
+  if (from <= state.compacted || state.deletions.length > 0) return from;
+  let looks = Math.min(LOOKS_MAX, changesSince(state, from - 1));
+  if (looks < CHANGES_MIN || looks < ranges.length) return from;
+  let first = state.revision + 1;
   for (const range of ranges) {
-    if (++looks + countNow(state, range) > LOOKS_MAX) return from;
-    for (const version of outsideSegments(state, range)) {
-      first = Math.min(first, changeOf(state, version, from));
-      bytes += byKey.bytesOf(version.kv);
-      if (first === from || ++looks > LOOKS_MAX || bytes > BYTES_MAX) return from;
-    }
+    const versions = versionsIfFew(state, range, --looks);
+    if (versions === null) return from;
+    looks -= versions.length;
+    first = Math.min(first, ...versions.map((version) => changeOf(state, version, from)));
+    if (first === from) return from;
+    yield;
   }
   return first;
 }
 
-/** These include the last version of each life of a key, since segments have only replaced ones. */
-function* outsideSegments(state: StoreState, range: KeyRange): Generator<Past, void> {
-  yield* versionsIn(state, range, 0);
-  for (const past of pastsFrom(state, { key: range.key, modRevision: 0 })) {
-    if (!isBeforeEnd(past.kv.key, range)) return;
-    yield past;
-  }
+/** The versions outside the segments, or null. They include the last one of each life of a key, since segments have only replaced ones. */
+function versionsIfFew({ current, history }: StoreState, range: KeyRange, most: number): readonly Past[] | null {
+  const kvs = entriesIfFew(byKey, current, range, (key) => key, most);
+  if (kvs === null) return null;
+  const pasts = entriesIfFew(byVersion, history, range, (key) => ({ key, modRevision: 0 }), most - kvs.length);
+  return pasts === null ? null : [...pasts, ...kvs.map((kv) => ({ kv, until: Infinity }))];
+}
+
+function entriesIfFew<T, K>(
+  order: Order<T, K>,
+  tree: Tree<T, K>,
+  { key, rangeEnd }: KeyRange,
+  boundOf: (key: Bytes) => K,
+  most: number,
+): readonly T[] | null {
+  const first = rank(order, tree, boundOf(key));
+  const end = rangeEnd === "\0" ? tree.count : rank(order, tree, boundOf(rangeEnd === "" ? `${key}\0` : rangeEnd));
+  const count = Math.max(0, end - first);
+  if (count > most) return null;
+  if (count === 0) return [];
+  // Reading may begin in the leaf before the first entry.
+  if (bytesAround(tree, first - 1, count + 1) > BYTES_MAX) return null;
+  return Iterator.from(entriesFrom(order, tree, boundOf(key)))
+    .take(count)
+    .toArray();
 }
 
 /** The first change from `from` on, from the creation of a version's key to that version's end. Infinite if there is none. */

@@ -16,7 +16,7 @@ import type { Bytes, KeyRange, KeyValue } from "./types.ts";
 const VERSIONS_READ_MAX = 8;
 
 /** Whether `key` is in the range. It must not be before the range's first key. */
-export function isBeforeEnd(key: Bytes, { key: first, rangeEnd }: KeyRange): boolean {
+function isBeforeEnd(key: Bytes, { key: first, rangeEnd }: KeyRange): boolean {
   if (rangeEnd === "") return key === first;
   return rangeEnd === "\0" || key < rangeEnd;
 }

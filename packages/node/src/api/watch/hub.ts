@@ -279,8 +279,8 @@ export class WatchHub {
       return index.hasAt(key);
     };
     // After a restart, thousands of streams may resume watches of keys that have not changed for long.
-    const ranges = firsts.keys().map(({ interest }) => interest.range);
-    for (const part of eventsSince(store, quietUntil(store, ranges, from), isWanted, index.wantsPrevKvs)) {
+    const ranges = Array.from(firsts.keys(), ({ interest }) => interest.range);
+    for (const part of eventsSince(store, yield* quietUntil(store, ranges, from), isWanted, index.wantsPrevKvs)) {
       yield* dispatch.take(part);
       if (!part.isLast) yield;
       else if (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= bytesMax) {
