@@ -41,6 +41,13 @@ test.concurrent("a heap that is full ends a run, and not the process", async () 
   expect(code).toBe(EXIT.incomplete);
 });
 
+test.concurrent("so many choices that they only just fill the heap are refused too", async () => {
+  workplace.write("choices.ts", largeSpec("pick", "Array.from({ length: 30_000 }, (_, index) => index)"));
+  const { stderr, code } = await withHeap(64, "run", "choices.ts");
+  expect(stderr).toContain("action pick has 30,000 choices of its parameters (30,000 of by)");
+  expect(code).toBe(EXIT.load);
+});
+
 test.concurrent.for(["1", "2"])("with --workers %s, there is room for a report with advice", async (workers) => {
   const { stdout, stderr, code } = await withHeap(64, "run", "large.ts", "--json", "--workers", workers);
   expect(code).toBe(EXIT.incomplete);

@@ -35,7 +35,7 @@ import type { MissingFields } from "../values/missing-fields.ts";
 import { callTwice, givenAtOnce, internResult, show } from "../values/purity.ts";
 import { ADDED_AT, END, HI, LO, REMOVED_AT, SLOTS } from "./change-words.ts";
 import type { Changes } from "./change-words.ts";
-import { choicesOf, demandRoomForChoices } from "./choices.ts";
+import { choiceCounter, choicesOf } from "./choices.ts";
 import { ExpandedState } from "./expanded-state.ts";
 import { modelTasks } from "./fairness.ts";
 import { Guards } from "./guards.ts";
@@ -117,9 +117,10 @@ export class ModelSystem implements System {
       areSame: areSameChanges,
     };
     this.actions = Object.keys(model.actions);
-    demandRoomForChoices(model.actions);
+    const countChoice = choiceCounter(model.actions);
     this.#instances = Object.values(model.actions).flatMap((definition, action) =>
       choicesOf(definition.exists).map((choice) => {
+        countChoice();
         const name = `action ${this.actions[action]}${Object.keys(choice).length > 0 ? ` of ${encode(choice)}` : ""}`;
         const given = named(`the choice of action ${this.actions[action]}`, deepFreeze(choice));
         const state = view(this.from, () => changes.readsWhole);
