@@ -36,7 +36,7 @@ import { ClusterSystem } from "./cluster/system.ts";
 import { constraintName } from "./cluster/unwritten-max.ts";
 import { symmetryReduction } from "./symmetry/index.ts";
 import type { SymmetryReduction } from "./symmetry/index.ts";
-import { PathSampler } from "./trace/sample-paths.ts";
+import { samplePathsOf } from "./trace/sample-paths.ts";
 import { forgetCopies } from "./values/copy.ts";
 import { NotPlainError } from "./values/encode.ts";
 import { forgetFrozen } from "./values/freeze.ts";
@@ -86,8 +86,7 @@ async function runAllSearches(subject: Cluster | Model, begun: Call): Promise<Ru
   const checksPurity = limits.checksPurity !== false || limits.checkpoint !== undefined;
   const opened = (): System => open(prepared, limits.seed, limits.noticesMissingFields, checksPurity);
   if (stop !== null) return resultBeforeSearch(opened(), stop, started, limits.isBrief);
-  const sampler = new PathSampler(() => open(prepared, limits.seed, false, false));
-  const { system, ...first } = await firstSearch(subject, opened, { ...begun, sampler });
+  const { system, ...first } = await firstSearch(subject, opened, begun);
   const judged = await judgeAgain(subject, system, first.result, async (variant, bounds) => {
     const now = performance.now();
     const left = (limits.millisecondsMax ?? Number.POSITIVE_INFINITY) - (now - started);
@@ -120,7 +119,6 @@ interface Call extends Bounds {
   readonly onProgress: (progress: Progress) => void;
   /** Why the search does without the reductions that guess, see `LateGuess`. */
   readonly againstGuessing?: string;
-  readonly sampler?: PathSampler;
 }
 
 /**
@@ -151,7 +149,7 @@ async function firstSearch(
 }
 
 async function search(subject: Cluster | Model, system: System, call: Call): Promise<Searched> {
-  const { started, limits, onProgress, signal, share, sampler } = call;
+  const { started, limits, onProgress, signal, share } = call;
   const { checkpoint, disk: diskPlace } = limits;
   const recorded = system.runs.length === 0 ? null : new RecordedSystem(system);
   if (recorded !== null && (share !== undefined || diskPlace !== undefined)) {
@@ -176,7 +174,7 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const shared =
     share === undefined ? null : new SharedSearch(explorer, share, limits.statesExpected, system.fieldOrders);
   const checkpoints =
-    checkpoint === undefined ? null : withCheckpoint(() => new Checkpoints(checkpoint, explored, explorer, sampler));
+    checkpoint === undefined ? null : withCheckpoint(() => new Checkpoints(checkpoint, explored, explorer));
   const hasUnwrittenMax = subject.kind === "cluster" && subject.options.unwrittenMax !== undefined;
   const progress = (): Progress => {
     const pile =
@@ -293,10 +291,9 @@ async function search(subject: Cluster | Model, system: System, call: Call): Pro
   const testsPrefix = !isStopped && limits.noticesMissingFields !== false;
   const oddOptions = [...oddOptionsOf(subject), ...(testsPrefix ? prefixWarnings(subject, found.properties) : [])];
   const expanded = explorer.ending === null ? explorer.depth : found.limit === "max-depth" ? explorer.depth - 1 : 0;
-  const samplePaths = shared?.isDivided === true ? sampler?.within(expanded, explorer.distinct) : undefined;
   const result: RunResult = {
     ...found,
-    ...(samplePaths === undefined ? {} : { samplePaths }),
+    ...(shared?.isDivided === true ? { samplePaths: samplePathsOf(system, expanded, explorer.distinct) } : {}),
     ...(oddOptions.length === 0 ? {} : { oddOptions }),
     ...(subject.kind === "cluster" && hasPrefix(subject.options) ? { hasPrefix: true } : {}),
     ...(shared?.isDivided === true && system.missingFields ? { fieldsSeen: system.missingFields.seen() } : {}),

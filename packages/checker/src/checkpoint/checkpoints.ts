@@ -13,8 +13,8 @@ import { heapUse, lackOfHeap } from "../heap.ts";
 import type { HeapUse } from "../heap.ts";
 import { readsMessages } from "../kept-messages.ts";
 import { SubjectError } from "../subject-error.ts";
-import { SAMPLE_ADVICE } from "../trace/sample-paths.ts";
-import type { PathSampler, SamplePaths } from "../trace/sample-paths.ts";
+import { hasPaths, SAMPLE_ADVICE, samplePathsOf } from "../trace/sample-paths.ts";
+import type { SamplePaths } from "../trace/sample-paths.ts";
 import type { OrdersSeen } from "../values/field-orders.ts";
 import type { MissingFields } from "../values/missing-fields.ts";
 import { ImpureError } from "../values/purity.ts";
@@ -64,7 +64,6 @@ export class Checkpoints {
   readonly #place: CheckpointPlace;
   readonly #system: System;
   readonly #explorer: Explorer;
-  readonly #sampler: PathSampler | undefined;
   /** The time that the search took in earlier processes, in seconds. */
   secondsBefore = 0;
   /** Whether a property of the ends of runs has read the messages in those processes, see `judgeAgain`. */
@@ -75,11 +74,10 @@ export class Checkpoints {
   #failure: string | null = null;
 
   /** Continues the search if its file exists. @throws CheckpointError if that belongs to another search */
-  constructor(place: CheckpointPlace, system: System, explorer: Explorer, sampler?: PathSampler) {
+  constructor(place: CheckpointPlace, system: System, explorer: Explorer) {
     this.#place = place;
     this.#system = system;
     this.#explorer = explorer;
-    this.#sampler = sampler;
     if (system.memory === undefined)
       throw new CheckpointError("a search with reductions, or with properties of whole runs, can't be continued later");
     if (existsSync(place.file)) this.#load();
@@ -123,7 +121,8 @@ export class Checkpoints {
 
   #write(now: number): void {
     const { arrays, ...search } = this.#explorer.save();
-    const { depth, distinct } = this.#explorer;
+    // The last level is not expanded yet, and the one before it only in part.
+    const samplePaths = samplePathsOf(this.#system, this.#explorer.depth - 2, this.#explorer.distinct);
     const head: Head = {
       format: FORMAT,
       identity: this.#place.identity,
@@ -131,8 +130,7 @@ export class Checkpoints {
       missingFields: this.#system.missingFields?.save() ?? [],
       fieldOrders: this.#system.fieldOrders?.save(),
       hasReadMessages: this.hadReadMessages || readsMessages(this.#system),
-      // The last level is not expanded yet, and the one before it only in part.
-      samplePaths: this.#sampler?.within(depth - 2, distinct) ?? [],
+      samplePaths,
       search,
       seconds: this.secondsBefore + (now - this.#started) / 1000,
     };
@@ -159,6 +157,12 @@ export class Checkpoints {
     const { isVarying = false, dependent = null } = fieldOrders ?? {};
     this.#system.fieldOrders?.load(isVarying, dependent === null ? null : ImpureError.of(dependent));
     this.hadReadMessages = hasReadMessages;
+    if (!hasPaths(this.#system, read.head.samplePaths ?? [])) {
+      const reason = "the same steps now lead to other states than when it was saved";
+      throw new CheckpointError(
+        `the checkpoint ${file} can't be continued: ${reason}. ${SAMPLE_ADVICE}, or do without it`,
+      );
+    }
     this.#explorer.load({ ...search, arrays });
     this.secondsBefore = seconds;
   }
@@ -176,12 +180,6 @@ export class Checkpoints {
     const lack = lackOfHeap(head.heap);
     if (lack !== null)
       throw new CheckpointError(`the checkpoint ${file} needs the heap that it was saved with: ${lack}`);
-    if (this.#sampler?.agreesWith(head.samplePaths ?? []) === false) {
-      const reason = "the same steps now lead to other states than when it was saved";
-      throw new CheckpointError(
-        `the checkpoint ${file} can't be continued: ${reason}. ${SAMPLE_ADVICE}, or do without it`,
-      );
-    }
     return head;
   }
 }

@@ -3,12 +3,13 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
+import { Explorer } from "../engine/explorer.ts";
 import { model, value } from "../model/model.ts";
 import { run } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { randomCluster } from "../testing/random-cluster.ts";
 import { randomModel } from "../testing/random-model.ts";
-import { areAlike, PathSampler } from "./sample-paths.ts";
+import { areAlike, hasPaths, samplePathsOf } from "./sample-paths.ts";
 
 /** Words of up to eight letters. The state has a word's number in a table, which each call of this function begins again. */
 function numberedWords(onWord: (word: string) => void = () => {}) {
@@ -50,7 +51,7 @@ test("paths expand no state beyond the levels, or beyond the constraint", () => 
     const lengths = new Set<number>();
     const subject = numberedWords((word) => lengths.add(word.length));
     const bounded = { ...subject, options: { ...subject.options, constraint } };
-    new PathSampler(() => systemOf(bounded)).within(levels, 1_000);
+    samplePathsOf(systemOf(bounded), levels, 1_000);
     return [...lengths];
   };
   expect(expanded(0, () => true)).toEqual([]);
@@ -59,20 +60,44 @@ test("paths expand no state beyond the levels, or beyond the constraint", () => 
 });
 
 test("paths differ from each other, and are few beside the search", () => {
-  const sampler = new PathSampler(() => systemOf(numberedWords()));
-  expect([20, 400, 1e9].map((distinct) => sampler.within(9, distinct).length)).toEqual([1, 2, 30]);
-  expect(new Set(sampler.within(9, 1e9).map(String)).size).toBeGreaterThan(20);
+  const within = (distinct: number) => samplePathsOf(systemOf(numberedWords()), 9, distinct);
+  expect([60, 400].map((distinct) => within(distinct).map(({ length }) => length))).toEqual([[3], [10, 10]]);
+  expect(within(1e9)).toHaveLength(30);
+  expect(new Set(within(1e9).map(String)).size).toBeGreaterThan(20);
 });
 
 test("copies of a pure spec agree, whatever each has computed before", async () => {
   const subjects = fc.oneof(randomModel, randomCluster({ order: "none", loss: 1, duplication: 0 }));
   const agree = fc.property(subjects, ({ subject }) => {
-    const samplerOf = () => new PathSampler(() => systemOf(subject()));
-    const used = samplerOf();
-    used.within(2, 400);
-    return samplerOf().agreesWith(used.within(6, 400));
+    const system = systemOf(subject());
+    const explorer = new Explorer(system);
+    explorer.advance(20);
+    return hasPaths(systemOf(subject()), samplePathsOf(system, 6, 400));
   });
   await fc.assert(agree, { numRuns: 20 });
+});
+
+test("paths between the states of a search change nothing that it finds", async () => {
+  const orders = fc.constantFrom("none" as const, "fifo" as const);
+  const subjects = fc.oneof(
+    randomModel,
+    orders.chain((order) => randomCluster({ order, loss: 1, duplication: 0 })),
+  );
+  const same = fc.property(subjects, ({ subject }) => {
+    const [plain, sampled] = [false, true].map((samples) => {
+      const system = systemOf(subject());
+      const explorer = new Explorer(system, {}, true);
+      while (!explorer.done && explorer.distinct < 200) {
+        explorer.advance(7);
+        if (samples && !explorer.done) samplePathsOf(system, explorer.depth - 2, 200);
+        if (explorer.isPaused) explorer.resume(Number.POSITIVE_INFINITY);
+      }
+      const { ending, distinct, generated, depth, quiescent } = explorer;
+      return { distinct, generated, depth, quiescent, ending: ending?.type };
+    });
+    expect(sampled).toEqual(plain);
+  });
+  await fc.assert(same, { numRuns: 40 });
 });
 
 test("samples are compared as far as both go", () => {

@@ -19,53 +19,45 @@ export const SAMPLE_ADVICE: string =
   "A step may depend on nothing but its inputs: not on chance, the time, or a table that the spec fills as it runs, such as one of ids. " +
   "Put the values themselves into the state";
 
-/** Another path is begun while all together have fewer states than this, and than a small part of the search. */
+/** No path is longer than this, or than a small part of the search. Another one is begun while all together are shorter. */
 const STATES_MAX = 300;
 const SEARCHED_A_STATE = 20;
 
-export class PathSampler {
-  readonly #open: () => System;
-  #system: System | undefined;
-
-  /** @param open makes a system for the paths alone, since that of a search has the results of another process, or counts its calls */
-  constructor(open: () => System) {
-    this.#open = open;
+/**
+ * Paths through the first `levels` of a search with so many states. It has expanded those, so the paths take no step that it has not
+ * taken. Call it between the expansions of two states, since it moves the system.
+ */
+export function samplePathsOf(system: System, levels: number, distinct: number): SamplePaths {
+  const statesMax = Math.min(STATES_MAX, distinct / SEARCHED_A_STATE);
+  const paths: (readonly number[])[] = [];
+  for (let states = 0; states < statesMax && levels > 0;) {
+    const path = pathOf(system, paths.length, Math.min(1 + levels, statesMax));
+    paths.push(path);
+    states += path.length;
   }
+  return paths;
+}
 
-  /** Paths through the first `levels` of a search with so many states. It has expanded those, so the paths take no step that it has not taken. */
-  within(levels: number, distinct: number): SamplePaths {
-    const statesMax = Math.min(STATES_MAX, distinct / SEARCHED_A_STATE);
-    const paths: (readonly number[])[] = [];
-    for (let states = 0; states < statesMax && levels > 0;) {
-      const path = this.#path(paths.length, 1 + levels);
-      paths.push(path);
-      states += path.length;
-    }
-    return paths;
-  }
-
-  /** Whether this copy of the spec has the same paths as another one. */
-  agreesWith(others: SamplePaths): boolean {
-    const own = others.map(({ length }, number) => this.#path(number, length));
-    return areAlike(own, others);
-  }
-
-  #path(number: number, statesMax: number): readonly number[] {
-    const system = (this.#system ??= this.#open());
-    const sums: number[] = [];
-    for (let state: Successor | null = null; sums.length < statesMax;) {
-      const choices = successorsIfAny(system, state);
-      sums.push(choices.reduce((sum, { lo }) => (sum + lo) | 0, 0));
-      state = chosen(choices, scrambled(scrambled(number + 1) + sums.length));
-      if (state === null || !isWithinConstraint(system, state)) break;
-    }
-    return sums;
-  }
+/** Whether a system has the same paths as that of another copy of the spec. */
+export function hasPaths(system: System, paths: SamplePaths): boolean {
+  const own = paths.map(({ length }, number) => pathOf(system, number, length));
+  return areAlike(own, paths);
 }
 
 /** Whether two samples are equal as far as both go. */
 export function areAlike(one: SamplePaths, other: SamplePaths): boolean {
   return one.every((sums, number) => sums.every((sum, step) => (other[number]?.[step] ?? sum) === sum));
+}
+
+function pathOf(system: System, number: number, statesMax: number): readonly number[] {
+  const sums: number[] = [];
+  for (let state: Successor | null = null; sums.length < statesMax;) {
+    const choices = successorsIfAny(system, state);
+    sums.push(choices.reduce((sum, { lo }) => (sum + lo) | 0, 0));
+    state = chosen(choices, scrambled(scrambled(number + 1) + sums.length));
+    if (state === null || !isWithinConstraint(system, state)) break;
+  }
+  return sums;
 }
 
 /** Chooses by fingerprints, since the order of successors depends on what a system has computed before. */
