@@ -10,3 +10,9 @@ test("a put that creates its key has no previous value, also if its own transact
     { type: "put", prevKv: null },
   ]);
 });
+
+test("small events of keys that are large now come in parts, since the present versions are read for them", () => {
+  const keys = ["a", "b", "c"];
+  const state = after(txn(keys.map((key) => put(key, "v"))), ...keys.map((key) => put(key, "v".repeat(300_000))));
+  expect([...eventsSince(state, 2)].filter(({ revision }) => revision === 2)).toHaveLength(3);
+});

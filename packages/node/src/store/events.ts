@@ -34,10 +34,13 @@ export function* eventsSince(
     }
     current = change.revision;
     seen += 1;
-    const kv = isWanted(change.key) ? kvOf(state, change) : null;
+    const wants = isWanted(change.key);
+    // It may be large, though the event's own version is small.
+    const present = wants && change.type === "put" ? keyOf(state, change.key) : null;
+    const kv = wants ? kvOf(state, change, present) : null;
     const prevKv = kv === null || !hasPrevKvs || kv.createRevision === current ? null : prevKvOf(state, change);
     if (kv !== null) events.push({ type: change.type, kv, prevKv });
-    isFull = pace.onRead(bytesOf(kv) + bytesOf(prevKv)) !== null;
+    isFull = pace.onRead(Math.max(bytesOf(present), bytesOf(kv)) + bytesOf(prevKv)) !== null;
   }
   if (seen > 0) yield { revision: current, events, isLast: true };
 }
@@ -47,10 +50,9 @@ function bytesOf(kv: KeyValue | null): number {
 }
 
 /** Null for a version at the compacted revision that a deletion at the same revision removed. */
-function kvOf(state: StoreState, { type, key, revision }: Change): KeyValue | null {
+function kvOf(state: StoreState, { type, key, revision }: Change, present: KeyValue | null): KeyValue | null {
   if (type === "delete") return { key, value: "", createRevision: 0, modRevision: revision, version: 0, lease: "0" };
-  const kv = keyOf(state, key);
-  if (kv !== null && kv.modRevision === revision) return kv;
+  if (present?.modRevision === revision) return present;
   const past = pastAt(state, { key, modRevision: revision });
   return past !== null && past.kv.modRevision === revision && past.until > state.compacted ? past.kv : null;
 }

@@ -33,7 +33,7 @@ export function* quietUntil(state: StoreState, ranges: readonly KeyRange[], from
     const versions = versionsIfFew(state, range, --looks);
     if (versions === null) return from;
     looks -= versions.length;
-    first = Math.min(first, ...versions.map((version) => changeOf(state, version, from)));
+    for (const version of versions) first = Math.min(first, changeOf(state, version, from));
     if (first === from) return from;
     yield;
   }

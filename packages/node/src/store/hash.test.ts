@@ -56,3 +56,8 @@ test("a slice ends with the version that makes a megabyte of keys and values ful
   const state = after(...Array.from({ length: 9 }, (_, n) => put(`${n}`, value)));
   expect(sliceCount(state, 0)).toBe(3);
 });
+
+test("versions that are left out count for that too", () => {
+  const state = after(...Array.from({ length: 9 }, (_, n) => put(`${n}`, "x".repeat(400_000))));
+  expect(sliceCount(state, 1)).toBe(3);
+});

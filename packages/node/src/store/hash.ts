@@ -34,12 +34,12 @@ export function* hashKvInSlices(state: StoreState, revision: number): Slices<KvH
   let bytes = 0;
   for (const { kv, until } of allVersions(state)) {
     versions += 1;
+    bytes += kv.key.length + kv.value.length;
     if (kv.modRevision <= last && (until === 0 || until > state.compacted)) {
       const { key, value, createRevision, modRevision, version, lease } = kv;
       const end = until <= last ? until : 0;
       const head = [key.length, value.length, createRevision, modRevision, version, lease, end].join(" ");
       hash = crc32(Buffer.from(`${head} ${key}${value}`, "latin1"), hash);
-      bytes += key.length + value.length;
     }
     if (versions < SLICE_VERSIONS && bytes < SLICE_BYTES) continue;
     yield;

@@ -1,11 +1,13 @@
 import * as fc from "fast-check";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Page } from "../pages/page.ts";
+import { byVersion } from "./orders.ts";
 import { range } from "./range.ts";
 import { reachOf } from "./reach.ts";
 import { del, get, put, txn } from "./testing/requests.ts";
 import { after, run } from "./testing/run.ts";
 import { LEAF_BYTES_MAX } from "./tree/node.ts";
+import { removeAll } from "./tree/remove-all.ts";
 
 const LARGE = "v".repeat(1_000_000);
 
@@ -58,4 +60,20 @@ test("no large value is read to judge a transaction, since that has no pauses", 
   const ops = [del("a"), del("b"), put("c", "1"), put("d", "1"), get("e"), get("f"), del("g", "h")];
   expect(ops.map((op) => Math.floor(reachOf(state, txn([op])) / LARGE.length))).toEqual([1, 0, 1, 0, 1, 0, 1]);
   expect(reads).not.toHaveBeenCalled();
+});
+
+test("nor to judge reads at old revisions, to miss a key beside it, or to compact it away", () => {
+  const state = after(...["a", "c", "e"].map((key) => put(key, LARGE)), put("a", "1"), put("c", "1"), put("c", "2"));
+  const reads = vi.spyOn(Page.prototype, "parts", "get");
+  onTestFinished(() => reads.mockRestore());
+  const megabytesAt = (key: string, revision: number) =>
+    Math.floor(reachOf(state, get(key, "", { revision })) / LARGE.length);
+  expect(["a", "b", "c", "e", "f"].map((key) => megabytesAt(key, 4))).toEqual([1, 0, 1, 1, 0]);
+  expect(megabytesAt("c", 6)).toBe(0);
+  expect([get("f"), get("b", "", { revision: 4 })].map((op) => range(state, op))).toMatchObject([
+    { ok: true },
+    { ok: true },
+  ]);
+  expect(removeAll(byVersion, state.history, [{ key: "a", modRevision: 2 }]).count).toBe(2);
+  expect(reads.mock.contexts.filter((page) => page instanceof Page && page.bytes > LARGE.length)).toEqual([]);
 });

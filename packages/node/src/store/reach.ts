@@ -12,7 +12,7 @@ import { LEAF_BYTES_MAX } from "./tree/node.ts";
 import type { Order, Tree } from "./tree/node.ts";
 import { bytesAt, bytesBefore, bytesOfFirst, bytesOfLeaf, leafFor, rank } from "./tree/read.ts";
 import { sampledSum } from "./tree/sample.ts";
-import type { Bytes, KeyRange, KeyValue, RangeOp, StoreCommand, StoreOp } from "./types.ts";
+import type { Bytes, KeyRange, RangeOp, StoreCommand, StoreOp } from "./types.ts";
 import { countNow, keyAt, pastCount } from "./versions.ts";
 
 /** About the memory of an entry besides its key and value, and the most with them: the default of `--max-request-bytes`. */
@@ -105,7 +105,7 @@ export function leastBytesOf(state: StoreState, op: RangeOp): number {
 
 function bytesRead(state: StoreState, op: RangeOp, deleted: number): number {
   const isNow = op.revision <= 0;
-  if (op.rangeEnd === "") return isNow ? bytesNow(state, op.key) : bytesOf(keyAt(state, op.key, op.revision));
+  if (op.rangeEnd === "") return isNow ? bytesNow(state, op.key) : bytesThen(state, op.key, op.revision);
   const hasFirst = isLimitedFirst(op) || (orderOf(op) === null && !isFiltered(op));
   if (op.limit > 0 && hasFirst && isNow) return Math.min(bytesIn(state, op), bytesOfFirstIn(state, op, deleted));
   const bytes = bytesIn(state, op) + (isNow ? 0 : pastBytesIn(state, op) + segmentBytesIn(state, op));
@@ -143,7 +143,13 @@ function bytesNow({ current }: StoreState, key: Bytes): number {
   return bytesAt(byKey, current, key) ?? 0;
 }
 
-function bytesOf(kv: KeyValue | null): number {
+/** The same at an old revision. If a large version of the key has to be read to find that one, it counts instead. */
+function bytesThen(state: StoreState, key: Bytes, modRevision: number): number {
+  const past = leafFor(byVersion, state.history, { key, modRevision });
+  let most = Math.max(bytesNow(state, key), past.count === 1 && past.firsts[0]?.key === key ? past.bytes : 0);
+  for (const { keys } of state.deletions) most = Math.max(most, bytesAt(byKey, keys, key) ?? 0);
+  if (most > LEAF_BYTES_MAX) return most;
+  const kv = keyAt(state, key, modRevision);
   return kv === null ? 0 : byKey.bytesOf(kv);
 }
 

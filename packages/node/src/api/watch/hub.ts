@@ -282,8 +282,8 @@ export class WatchHub {
     const ranges = Array.from(firsts.keys(), ({ interest }) => interest.range);
     for (const part of eventsSince(store, yield* quietUntil(store, ranges, from), isWanted, index.wantsPrevKvs)) {
       yield* dispatch.take(part);
-      if (!part.isLast) yield;
-      else if (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= bytesMax) {
+      yield;
+      if (part.isLast && (changes >= SLICE_EVENTS_MAX || dispatch.bytes >= bytesMax)) {
         last = part.revision;
         break;
       }

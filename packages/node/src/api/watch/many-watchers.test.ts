@@ -53,7 +53,16 @@ test.each([
   expect(new Set(client.responses.map(({ watchId }) => watchId)).size).toBe(WATCHERS);
 });
 
-test("so do watchers that are behind", async () => {
+test("a watcher that is behind reads the revisions of large values over several turns", async () => {
+  for (let count = 0; count < 5; count++) write();
+  write("v".repeat(300_000));
+  const added = vi.spyOn(Batch.prototype, "add");
+  onTestFinished(() => added.mockRestore());
+  const watch = (): void => rig.client().watch("a", { startRevision: 2 });
+  expect(await mostInTurn(() => added.mock.calls.length, 6, watch)).toBe(1);
+});
+
+test("many that are behind get their events over several turns", async () => {
   write();
   const client = crowd(() => ({ startRevision: 2 }));
   const most = await mostInTurn(

@@ -14,7 +14,10 @@ const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
 /** The entry with this key, or null. */
 export function find<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | null {
-  const entry = floor(order, tree, key);
+  const leaf = leafFor(order, tree, key);
+  // The neighbour of a missing key may be large, and is not read.
+  if (leaf.count === 1 && order.compare(itemAt(leaf.firsts, 0), key) !== 0) return null;
+  const entry = floor(order, leaf, key);
   return entry !== null && order.compare(order.keyOf(entry), key) === 0 ? entry : null;
 }
 
