@@ -1,5 +1,5 @@
 import { setImmediate as turn } from "node:timers/promises";
-import { Queue } from "../queue.ts";
+import { Queue } from "./queue.ts";
 
 type Job = { work: (() => void) | null };
 
@@ -8,6 +8,7 @@ export class PacedWork {
   readonly #jobsATurn: number;
   readonly #waiting = new Queue<Job>();
   #isServing = false;
+  #doneInTurn = 0;
 
   constructor(jobsATurn: number) {
     this.#jobsATurn = jobsATurn;
@@ -21,15 +22,23 @@ export class PacedWork {
     return () => void (job.work = null);
   }
 
+  /** Does `work` at once, unless this turn has had its jobs. */
+  doSoon(work: () => void): void {
+    if (this.#doneInTurn >= this.#jobsATurn || !this.#waiting.isEmpty) return void this.add(work);
+    this.#doneInTurn += 1;
+    if (!this.#isServing) void this.#serve();
+    work();
+  }
+
   async #serve(): Promise<void> {
     this.#isServing = true;
-    while (!this.#waiting.isEmpty) {
+    while (!this.#waiting.isEmpty || this.#doneInTurn > 0) {
       await turn();
-      for (let done = 0; done < this.#jobsATurn && !this.#waiting.isEmpty;) {
+      for (this.#doneInTurn = 0; this.#doneInTurn < this.#jobsATurn && !this.#waiting.isEmpty;) {
         const work = this.#waiting.take()?.work ?? null;
         if (work === null) continue;
+        this.#doneInTurn += 1;
         work();
-        done += 1;
       }
     }
     this.#isServing = false;

@@ -1,8 +1,10 @@
+import { setImmediate } from "node:timers/promises";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { fail, REQUEST_ERRORS } from "./errors.ts";
-import { LeaderWatch } from "./leader-watch.ts";
+import { ENDINGS_MAX, LeaderWatch } from "./leader-watch.ts";
 import { TestBackend } from "./testing/backend.ts";
 import { CODE } from "./status.ts";
+import type { Status } from "./status.ts";
 import type { StreamHandler } from "./transport/transport.ts";
 
 const ignore = (): void => undefined;
@@ -52,4 +54,26 @@ test(`a stream ends with "no leader" only if its member has had one, since clien
     { code: CODE.unavailable, message: "quorate: this member is still waiting for its first leader" },
     { code: CODE.unavailable, message: "etcdserver: no leader" },
   ]);
+});
+
+test("many streams end over several turns, each once, and none that was held is opened", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const backend = new TestBackend();
+  backend.lead(null);
+  const open = vi.fn(accept);
+  const [, method] = new LeaderWatch(backend, 100).guard(["/path", { kind: "stream", open }]);
+  if (method.kind !== "stream") throw new Error("A guard keeps the kind of its method.");
+  let ended = 0;
+  for (let count = 0; count < 3 * ENDINGS_MAX; count++) {
+    const finish = (status: Status): void => {
+      ended++;
+      handler.closed(status);
+    };
+    const handler = method.open({ send: () => true, queuedBytes: () => 0, finish }, { metadata: () => "true" });
+  }
+  vi.advanceTimersByTime(300);
+  expect(ended).toBe(ENDINGS_MAX);
+  for (let turns = 0; turns < 4; turns++) await setImmediate();
+  expect([ended, open.mock.calls.length]).toEqual([3 * ENDINGS_MAX, 0]);
 });

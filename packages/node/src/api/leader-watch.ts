@@ -6,6 +6,7 @@
  * here or at another member. Holding it for ever would keep them at a member that is cut off.
  */
 
+import { PacedWork } from "../paced-work.ts";
 import type { Backend } from "../server/backend.ts";
 import { MEMBER_FAULTS, NO_LEADER_YET } from "./errors.ts";
 import { heldStream } from "./held-stream.ts";
@@ -18,6 +19,9 @@ import type { ServerStream, StreamHandler } from "./transport/transport.ts";
 const ELECTIONS = 3;
 const RETRY_MS = 50;
 
+/** So many streams end in one turn. */
+export const ENDINGS_MAX = 100;
+
 export class LeaderWatch {
   readonly #backend: Backend;
   readonly #graceMs: number;
@@ -27,6 +31,7 @@ export class LeaderWatch {
   #isCurrent = false;
   #hasHadLeader: boolean;
   #timer: NodeJS.Timeout | null = null;
+  readonly #endings = new PacedWork(ENDINGS_MAX);
 
   constructor(backend: Backend, electionMs: number) {
     this.#backend = backend;
@@ -100,7 +105,12 @@ export class LeaderWatch {
 
   #onLeaderLost(): void {
     this.#timer = null;
-    for (const stream of this.#streams) stream.finish(this.#hasHadLeader ? MEMBER_FAULTS.noLeader : NO_LEADER_YET);
-    this.#streams.clear();
+    const status = this.#hasHadLeader ? MEMBER_FAULTS.noLeader : NO_LEADER_YET;
+    for (const stream of this.#streams) {
+      // Until then it stays in the set: a held stream that has left it would be opened.
+      this.#endings.doSoon(() => {
+        if (this.#streams.delete(stream)) stream.finish(status);
+      });
+    }
   }
 }

@@ -1,5 +1,6 @@
 /** Questions about leases, which only the lessor can answer: this member, or another that is asked. */
 
+import { PacedWork } from "../paced-work.ts";
 import type { MemberId } from "../store/types.ts";
 import { MemberError } from "./backend.ts";
 import type { LeaseLife } from "./backend.ts";
@@ -20,11 +21,15 @@ export type LeaseCallsOptions = LeaseLotsOptions & {
 /** Thousands of questions may fail together. One line in this time is enough for the log. */
 const SETBACK_MS = 1_000;
 
+/** So many questions are repeated in one turn. */
+export const REPEATED_MAX = 256;
+
 export class LeaseCalls {
   readonly #options: LeaseCallsOptions;
   readonly #lots: LeaseLots;
-  /** Each ends the pause of a question that is to be repeated. */
-  readonly #pauses = new Set<() => void>();
+  /** For each question that is to be repeated: the function that ends its pause, and when its caller gives up. */
+  readonly #pauses = new Map<() => void, number>();
+  readonly #repeating = new PacedWork(REPEATED_MAX);
   #setbackAt = -Infinity;
   #isStopped = false;
 
@@ -55,26 +60,34 @@ export class LeaseCalls {
           this.#onSetback(error);
         }
       }
-      await this.#pause();
+      await this.#pause(end);
     }
     throw new MemberError("stopped");
   }
 
   stop(): void {
     this.#isStopped = true;
-    for (const end of this.#pauses) end();
+    for (const goOn of this.#pauses.keys()) goOn();
+    this.#pauses.clear();
   }
 
-  async #pause(): Promise<void> {
+  /** All questions share one alarm. Without a leader, thousands of their own would keep a processor busy. */
+  async #pause(end: number): Promise<void> {
     if (this.#isStopped) return;
-    const { clock, retryMs } = this.#options;
-    await new Promise<void>((resolve) => {
-      const end = (): void => {
-        this.#pauses.delete(end);
-        resolve();
-      };
-      this.#pauses.add(end);
-      clock.alarm(clock.now() + retryMs, end);
+    if (this.#pauses.size === 0) this.#endPausesLater();
+    await new Promise<void>((resolve) => this.#pauses.set(resolve, end));
+  }
+
+  #endPausesLater(): void {
+    const { clock, retryMs, leader } = this.#options;
+    clock.alarm(clock.now() + retryMs, () => {
+      const dueBy = leader() === null ? clock.now() : Infinity;
+      for (const [goOn, end] of this.#pauses) {
+        if (end > dueBy) continue;
+        this.#pauses.delete(goOn);
+        this.#repeating.doSoon(goOn);
+      }
+      if (this.#pauses.size > 0) this.#endPausesLater();
     });
   }
 

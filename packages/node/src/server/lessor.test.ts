@@ -1,10 +1,10 @@
 /** Leases end when their time is over, and never after a client was told that they continue. */
 
 import { setImmediate } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
 import type { LeaseId, StoreCommand } from "../store/types.ts";
-import { LeaseCalls } from "./lease-calls.ts";
+import { LeaseCalls, REPEATED_MAX } from "./lease-calls.ts";
 import type { LeaseCallsOptions } from "./lease-calls.ts";
 import { Lessor } from "./lessor.ts";
 
@@ -332,6 +332,28 @@ test("a follower leaves room for other questions, and asks a new leader without 
   rig.clock.advance(100);
   expect(await Promise.all(lives)).toEqual(lives.map(() => life));
   expect([unanswered, listeners.size]).toEqual([512, 0]);
+});
+
+test("renewals without a leader share an alarm, give up in time, and are repeated over several turns", async () => {
+  const rig = new Rig();
+  rig.elect(1);
+  let leader: string | null = null;
+  const linearize = vi.fn(() => Promise.resolve());
+  const calls = callsOf(rig, linearize, { leader: () => leader });
+  const renew = () => calls.ask({ type: "renewLease", id: "7" });
+  const alarms = vi.spyOn(rig.clock, "alarm");
+  const early = renew().catch((error: unknown) => error);
+  rig.clock.advance(500);
+  const crowd = Array.from({ length: 3 * REPEATED_MAX }, renew);
+  rig.clock.advance(500);
+  expect(await early).toMatchObject({ fault: "noLeader" });
+  expect(alarms).toHaveBeenCalledTimes(11);
+  await setImmediate();
+  leader = "1";
+  rig.clock.advance(100);
+  await Promise.resolve().then(() => new Promise((resolve) => process.nextTick(resolve)));
+  expect(linearize).toHaveBeenCalledTimes(REPEATED_MAX);
+  expect(await Promise.all(crowd)).toEqual(crowd.map(() => null));
 });
 
 test("a leader that loses its role while it makes sure does not answer", async () => {

@@ -2,7 +2,9 @@
 
 import { expect, test } from "vitest";
 import { FakeClock } from "../shell/fake-clock.ts";
-import { LinearizableReads } from "./linearizable-reads.ts";
+import { MemberError } from "./backend.ts";
+import type { MemberFault } from "./backend.ts";
+import { LinearizableReads, RELEASED_MAX } from "./linearizable-reads.ts";
 import type { ReadId } from "./linearizable-reads.ts";
 
 const TIMEOUT_MS = 1_000;
@@ -15,19 +17,23 @@ class Rig {
   hasLeader = true;
   wakes = 0;
   readonly passed: string[] = [];
-  readonly barriers: LinearizableReads = new LinearizableReads({
-    origin: "self/1",
-    clock: this.clock,
-    timeoutMs: TIMEOUT_MS,
-    pendingMax: 3,
-    lostMs: LOST_MS,
-    slowMs: SLOW_MS,
-    retryMs: RETRY_MS,
-    wake: () => {
-      this.wakes += 1;
-    },
-    hasLeader: () => this.hasLeader,
-  });
+  readonly barriers: LinearizableReads;
+
+  constructor(pendingMax = 3) {
+    this.barriers = new LinearizableReads({
+      origin: "self/1",
+      clock: this.clock,
+      timeoutMs: TIMEOUT_MS,
+      pendingMax,
+      lostMs: LOST_MS,
+      slowMs: SLOW_MS,
+      retryMs: RETRY_MS,
+      wake: () => {
+        this.wakes += 1;
+      },
+      hasLeader: () => this.hasLeader,
+    });
+  }
 
   pass(name: string): void {
     this.barriers.pass().then(
@@ -231,4 +237,25 @@ test("reads don't pile up at a leader that answers none", () => {
   expect(Array.from({ length: 30 }, next).flat()).toHaveLength(16);
   reads.onAnswer(read(1));
   expect([next(), next()].flat()).toEqual([read(17)]);
+});
+
+test("a crowd passes over several turns, counts as waiting until then, and does not pass after a stop", async () => {
+  const rig = new Rig(3 * RELEASED_MAX);
+  const crowd = (name: string, count: number): void => {
+    for (let at = 0; at < count; at++) rig.pass(name);
+  };
+  const counts = async () =>
+    Object.fromEntries(
+      Map.groupBy(await rig.news(), (name) => name)
+        .entries()
+        .map(([name, all]) => [name, all.length]),
+    );
+  const said = (fault: MemberFault): string => new MemberError(fault).message;
+  crowd("a", 3 * RELEASED_MAX);
+  rig.barriers.gather();
+  rig.barriers.onAnswer(read(1));
+  crowd("b", RELEASED_MAX + 1);
+  expect(await counts()).toEqual({ a: 2 * RELEASED_MAX, [`b: ${said("tooManyRequests")}`]: 1 });
+  rig.barriers.stop();
+  expect(await counts()).toEqual({ [`a: ${said("stopped")}`]: RELEASED_MAX, [`b: ${said("stopped")}`]: RELEASED_MAX });
 });

@@ -5,6 +5,7 @@
 
 import type { Plain } from "@quorate/core";
 import { isRecord } from "@quorate/core";
+import { PacedWork } from "../paced-work.ts";
 import type { Clock } from "../shell/clock.ts";
 import { MemberError } from "./backend.ts";
 import { Deadlines } from "./deadlines.ts";
@@ -37,11 +38,17 @@ export type ReadId = { readonly origin: string; readonly number: number };
 /** With so many reads unanswered, the leader is not just distant. Further ones would only pile up there. */
 const UNANSWERED_MAX = 16;
 
+/** So many callers of an answer go on at once, and as many in each later turn. After an election, thousands may have waited. */
+export const RELEASED_MAX = 128;
+
 export class LinearizableReads {
   readonly #options: LinearizableReadsOptions;
   readonly #deadlines: Deadlines;
   /** In the order of arrival, in which they also leave. */
   #callers: Caller[] = [];
+  /** Those that have their answer and wait for a turn, and their number. */
+  readonly #later = new PacedWork(RELEASED_MAX);
+  #answered = 0;
   /** How many have come so far. */
   #arrived = 0;
   /** The latest read, unless it was answered, refused, or has taken too long. */
@@ -66,7 +73,7 @@ export class LinearizableReads {
         reject(new MemberError("stopped"));
         return;
       }
-      if (this.#callers.length >= this.#options.pendingMax) {
+      if (this.#callers.length + this.#answered >= this.#options.pendingMax) {
         reject(new MemberError("tooManyRequests"));
         return;
       }
@@ -106,11 +113,21 @@ export class LinearizableReads {
     const isWaiting = ({ read }: Caller): boolean => read === null || read > answered;
     const first = this.#callers.findIndex(isWaiting);
     const released = this.#callers.splice(0, first === -1 ? this.#callers.length : first);
-    for (const { number, resolve } of released) {
-      this.#deadlines.delete(number);
-      resolve();
+    for (const [at, caller] of released.entries()) {
+      this.#deadlines.delete(caller.number);
+      if (at < RELEASED_MAX) caller.resolve();
+      else this.#releaseLater(caller);
     }
     if (this.#callers.length > 0) this.#options.wake();
+  }
+
+  #releaseLater({ resolve, reject }: Caller): void {
+    this.#answered += 1;
+    this.#later.add(() => {
+      this.#answered -= 1;
+      if (this.#isStopped) reject(new MemberError("stopped"));
+      else resolve();
+    });
   }
 
   /** The protocol will not answer the read `id`. */

@@ -1,6 +1,9 @@
 /** The header `grpc-timeout`: how long a client waits for its call. */
 
+import type { PacedWork } from "../../paced-work.ts";
 import { TIMER_MS_MAX } from "../../shell/clock.ts";
+import { CODE } from "../status.ts";
+import type { Status } from "../status.ts";
 
 /** In milliseconds. */
 const UNITS: ReadonlyMap<string, number> = new Map([
@@ -28,4 +31,17 @@ export function timeoutMsOf(header: string | undefined): number | null {
   if (match === null || unit === undefined) return null;
   const ms = (Math.ceil((Number(match[1]) * unit) / GRAIN_MS) + 1) * GRAIN_MS;
   return ms <= TIMER_MS_MAX ? ms : null;
+}
+
+const EXCEEDED: Status = { code: CODE.deadlineExceeded, message: "context deadline exceeded" };
+
+export type Deadline = {
+  readonly timeoutMs: number | null;
+  /** Shared by all calls of a server, since thousands may have the same deadline. */
+  readonly endings: PacedWork;
+};
+
+/** The timer that ends a call at its deadline, if it has one. The call may have ended otherwise by the time of `end`. */
+export function timerFor({ timeoutMs, endings }: Deadline, end: (status: Status) => void): NodeJS.Timeout | null {
+  return timeoutMs === null ? null : setTimeout(() => endings.doSoon(() => end(EXCEEDED)), timeoutMs).unref();
 }

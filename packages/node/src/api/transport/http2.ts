@@ -23,7 +23,7 @@ import { GrpcExchange } from "./grpc-exchange.ts";
 import { Connection } from "./h2/connection.ts";
 import { ERROR } from "./h2/framing.ts";
 import type { Headers } from "./h2/hpack.ts";
-import { PacedWork } from "../../sockets/paced-work.ts";
+import { PacedWork } from "../../paced-work.ts";
 import { SlicedReading } from "../../sockets/sliced-reading.ts";
 import type { Stream } from "./h2/stream.ts";
 import { Http2Request } from "./http2-request.ts";
@@ -85,6 +85,7 @@ class GrpcServer implements Transport {
   readonly #connections = new Set<Pick<Connection, "close" | "destroy">>();
   readonly #reading = new SlicedReading();
   readonly #closings = new PacedWork(CLOSINGS_A_TURN);
+  readonly #endings = new PacedWork(CLOSINGS_A_TURN);
   readonly #streams = new Set<StreamCall>();
   readonly #callRoom: CallRoom;
   readonly #unreadRoom: UnreadRoom;
@@ -233,6 +234,7 @@ class GrpcServer implements Transport {
     const begun = performance.now();
     const callOptions = {
       timeoutMs,
+      endings: this.#endings,
       onEnd: (code: Code) => this.#options.onCall(path, code, (performance.now() - begun) / 1000),
     };
     if (!this.#callRoom.take(method)) {

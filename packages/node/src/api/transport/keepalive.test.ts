@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { PacedWork } from "../../sockets/paced-work.ts";
+import { PacedWork } from "../../paced-work.ts";
 import { SlicedReading } from "../../sockets/sliced-reading.ts";
 import { Connection } from "./h2/connection.ts";
 import { FLAG, TYPE, frameOf, settingsFrame } from "./h2/framing.ts";

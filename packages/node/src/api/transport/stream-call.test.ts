@@ -1,10 +1,13 @@
 import { expect, test } from "vitest";
+import { PacedWork } from "../../paced-work.ts";
 import { CODE, StatusError } from "../status.ts";
 import type { Status } from "../status.ts";
 import type { Exchange } from "./exchange.ts";
 import { StreamCall } from "./stream-call.ts";
 import type { CallContext, StreamMethod } from "./transport.ts";
 import { WaitingRoom } from "./waiting-room.ts";
+
+const options = { timeoutMs: null, endings: new PacedWork(1), onEnd: () => undefined };
 
 const room = new WaitingRoom(Infinity);
 
@@ -20,7 +23,7 @@ test("a burst of messages is handled in order over several turns, and no more ar
     kind: "stream",
     open: () => ({ message, end: onEnd, drained: nothing, closed: nothing }),
   };
-  new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, room, nothing);
+  new StreamCall(exchange, method, {} as CallContext, options, room, nothing);
   const sent = Array.from({ length: 5_000 }, (_, at) => at % 256);
   for (const byte of sent) exchange.listener?.message(Uint8Array.of(byte));
   exchange.listener?.end(false);
@@ -40,7 +43,7 @@ test("the bursts of many streams share the room in a turn evenly", async () => {
       open: () => ({ message, end: nothing, drained: nothing, closed: nothing }),
     };
     const exchange = { pause: nothing, resume: nothing } as Exchange;
-    new StreamCall(exchange, method, {} as CallContext, { timeoutMs: null, onEnd: nothing }, room, nothing);
+    new StreamCall(exchange, method, {} as CallContext, options, room, nothing);
     for (let at = 0; at < 200; at++) exchange.listener?.message(Uint8Array.of(0));
   }
   await new Promise((resolve) => setImmediate(resolve));
@@ -60,7 +63,6 @@ function stuckStreams() {
     const message = () => new Promise<void>((_, reject) => (fail = reject));
     const handler = { message, end: nothing, drained: note("drained"), closed: note("closed") };
     const method: StreamMethod = { kind: "stream", open: () => handler };
-    const options = { timeoutMs: null, onEnd: nothing };
     const call = new StreamCall(exchange, method, {} as CallContext, options, shared, nothing);
     for (const length of lengths) exchange.listener?.message(new Uint8Array(length));
     return { call, listener: exchange.listener, fail };

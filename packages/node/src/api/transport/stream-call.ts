@@ -3,6 +3,7 @@
 import { statusOf } from "../errors.ts";
 import { CODE } from "../status.ts";
 import type { Code, Status } from "../status.ts";
+import { timerFor } from "./deadline.ts";
 import type { Exchange } from "./exchange.ts";
 import type { CallContext, Message, ServerStream, StreamHandler, StreamMethod } from "./transport.ts";
 import type { CallOptions } from "./unary-call.ts";
@@ -56,7 +57,7 @@ export class StreamCall implements ServerStream {
   ) {
     this.#exchange = exchange;
     this.#onEnd = options.onEnd;
-    this.#timer = this.#deadline(options.timeoutMs);
+    this.#timer = timerFor(options, (status) => this.finish(status));
     this.#waiting = new WaitingMessages(room, (error) => this.#evict(error));
     exchange.listener = {
       message: (bytes) => {
@@ -106,12 +107,6 @@ export class StreamCall implements ServerStream {
     this.#handler = null;
     this.#waiting.clear();
     handler?.closed(this.#status ?? CANCELLED);
-  }
-
-  #deadline(timeoutMs: number | null): NodeJS.Timeout | null {
-    if (timeoutMs === null) return null;
-    const exceeded = { code: CODE.deadlineExceeded, message: "context deadline exceeded" };
-    return setTimeout(() => this.finish(exceeded), timeoutMs).unref();
   }
 
   #opened(method: StreamMethod, context: CallContext): StreamHandler | null {

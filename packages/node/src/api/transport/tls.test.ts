@@ -9,7 +9,7 @@ import { afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { tlsOf, makeCa, makePair } from "../../security/fixture.ts";
 import type { Pair } from "../../security/fixture.ts";
 import type { TlsIdentity } from "../../security/tls.ts";
-import { PacedWork } from "../../sockets/paced-work.ts";
+import { PacedWork } from "../../paced-work.ts";
 import { UNLIMITED_ROOM } from "../testing/unlimited.ts";
 import { framed } from "./frames.ts";
 import { openHttp2 } from "./http2.ts";

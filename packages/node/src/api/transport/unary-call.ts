@@ -2,14 +2,13 @@
 
 import { statusOf } from "../errors.ts";
 import { CODE, StatusError } from "../status.ts";
-import type { Code, Status } from "../status.ts";
+import type { Code } from "../status.ts";
+import { timerFor } from "./deadline.ts";
+import type { Deadline } from "./deadline.ts";
 import type { Exchange, ExchangeListener, Work } from "./exchange.ts";
 import type { CallContext, UnaryContext, UnaryMethod } from "./transport.ts";
 
-const DEADLINE_EXCEEDED: Status = { code: CODE.deadlineExceeded, message: "context deadline exceeded" };
-
-export type CallOptions = {
-  readonly timeoutMs: number | null;
+export type CallOptions = Deadline & {
   readonly onEnd: (code: Code) => void;
 };
 
@@ -33,7 +32,7 @@ export class UnaryCall implements UnaryContext, ExchangeListener {
     exchange: Exchange,
     { call }: UnaryMethod,
     context: CallContext,
-    { timeoutMs, onEnd }: CallOptions,
+    options: CallOptions,
     onDone: () => void,
   ) {
     this.#onDone = onDone;
@@ -41,9 +40,8 @@ export class UnaryCall implements UnaryContext, ExchangeListener {
     this.#exchange = exchange;
     this.#call = call;
     this.#context = context;
-    this.#onEnd = onEnd;
-    const exceed = (): void => this.#refuse(new StatusError(DEADLINE_EXCEEDED));
-    this.#timer = timeoutMs === null ? null : setTimeout(exceed, timeoutMs).unref();
+    this.#onEnd = options.onEnd;
+    this.#timer = timerFor(options, (status) => this.#refuse(new StatusError(status)));
     exchange.listener = this;
   }
 

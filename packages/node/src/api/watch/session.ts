@@ -30,9 +30,6 @@ const PROGRESS_NOTIFY_MS = 10 * 60_000;
 /** Each watcher takes memory as long as its stream lives, and clients use one stream for all their watches. */
 const WATCHERS_MAX = 10_000;
 
-/** Work for more watchers of a stream waits for a slice of time, since hundreds of streams may have such work in one turn. */
-const WATCHERS_AT_ONCE_MAX = 10;
-
 const NO_PUT = 0;
 const NO_DELETE = 1;
 
@@ -101,7 +98,8 @@ export class WatchSession {
     // Nothing more is encoded for the watchers that are left.
     this.#isPaused = true;
     this.#reserve = null;
-    if (this.#watchers.size > WATCHERS_AT_ONCE_MAX && !hasTime()) await nextSlice();
+    // The pace is only this stream's, and many may leave in one turn.
+    if (this.#watchers.size > 1 && !hasTime()) await nextSlice();
     const pace = new Pace();
     for (const watcher of this.#watchers.values()) {
       this.#remove(watcher);
@@ -260,7 +258,7 @@ export class WatchSession {
   async #onProgressTimer(): Promise<void> {
     if (this.#awaitsSlice) return;
     this.#awaitsSlice = true;
-    if (this.#watchers.size > WATCHERS_AT_ONCE_MAX) await nextSlice();
+    await nextSlice();
     this.#awaitsSlice = false;
     this.#isNotifyDue = true;
     this.reportProgress();

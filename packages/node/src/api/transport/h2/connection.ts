@@ -22,7 +22,7 @@ import type { Headers } from "./hpack.ts";
 import { HpackError } from "./hpack-error.ts";
 import { Output } from "./output.ts";
 import { PingLimit } from "./pings.ts";
-import type { PacedWork } from "../../../sockets/paced-work.ts";
+import type { PacedWork } from "../../../paced-work.ts";
 import type { SlicedReading } from "../../../sockets/sliced-reading.ts";
 import type { UnreadRoom } from "../unread-room.ts";
 import { Stream } from "./stream.ts";

@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { PacedWork } from "../../../sockets/paced-work.ts";
+import { PacedWork } from "../../../paced-work.ts";
 import { SlicedReading } from "../../../sockets/sliced-reading.ts";
 import { Connection } from "./connection.ts";
 import { FrameCutter, PREFACE, SETTING, TYPE, numberFrame, settingsFrame } from "./framing.ts";

@@ -5,7 +5,7 @@ import { createServer } from "node:net";
 import type { AddressInfo, Socket } from "node:net";
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
-import { PacedWork } from "../../../sockets/paced-work.ts";
+import { PacedWork } from "../../../paced-work.ts";
 import { SlicedReading } from "../../../sockets/sliced-reading.ts";
 import { UnreadRoom } from "../unread-room.ts";
 import { Connection } from "./connection.ts";
