@@ -62,7 +62,12 @@ test("no large value is read to judge a transaction, since that has no pauses", 
   expect(reads).not.toHaveBeenCalled();
 });
 
-test("nor to judge reads at old revisions, to miss a key beside it, or to compact it away", () => {
+test("a small old version counts as small, though its key is large now", () => {
+  const state = after(put("a", "1"), put("a", LARGE));
+  expect([2, 3].map((revision) => reachOf(state, get("a", "", { revision })) > LARGE.length)).toEqual([false, true]);
+});
+
+test("no large value is read to judge reads at old revisions, to miss a key beside it, or to compact it away", () => {
   const state = after(...["a", "c", "e"].map((key) => put(key, LARGE)), put("a", "1"), put("c", "1"), put("c", "2"));
   const reads = vi.spyOn(Page.prototype, "parts", "get");
   onTestFinished(() => reads.mockRestore());

@@ -1,6 +1,6 @@
 /** How much data a command reads. All members have all of it in memory at the same time. */
 
-import { UNFINISHED_MAX } from "./deletions.ts";
+import { pastAt, UNFINISHED_MAX } from "./deletions.ts";
 import { byKey, byVersion, OVERHEAD_BYTES } from "./orders.ts";
 import type { VersionKey } from "./orders.ts";
 import { opsIn, OwnPuts } from "./own-puts.ts";
@@ -13,7 +13,7 @@ import type { Order, Tree } from "./tree/node.ts";
 import { bytesAt, bytesBefore, bytesOfFirst, bytesOfLeaf, leafFor, rank } from "./tree/read.ts";
 import { sampledSum } from "./tree/sample.ts";
 import type { Bytes, KeyRange, RangeOp, StoreCommand, StoreOp } from "./types.ts";
-import { countNow, keyAt, pastCount } from "./versions.ts";
+import { countNow, pastCount } from "./versions.ts";
 
 /** About the memory of an entry besides its key and value, and the most with them: the default of `--max-request-bytes`. */
 const [KEY_BYTES, ENTRY_BYTES_MAX] = [2 * OVERHEAD_BYTES, 1.5 * 1024 * 1024];
@@ -143,14 +143,14 @@ function bytesNow({ current }: StoreState, key: Bytes): number {
   return bytesAt(byKey, current, key) ?? 0;
 }
 
-/** The same at an old revision. If a large version of the key has to be read to find that one, it counts instead. */
+/** The same at an old revision. A large version that may be the right one counts, since only reading it would tell. */
 function bytesThen(state: StoreState, key: Bytes, modRevision: number): number {
-  const past = leafFor(byVersion, state.history, { key, modRevision });
-  let most = Math.max(bytesNow(state, key), past.count === 1 && past.firsts[0]?.key === key ? past.bytes : 0);
+  const leaf = leafFor(byVersion, state.history, { key, modRevision });
+  let most = leaf.count === 1 && leaf.firsts[0]?.key === key ? leaf.bytes : 0;
   for (const { keys } of state.deletions) most = Math.max(most, bytesAt(byKey, keys, key) ?? 0);
-  if (most > LEAF_BYTES_MAX) return most;
-  const kv = keyAt(state, key, modRevision);
-  return kv === null ? 0 : byKey.bytesOf(kv);
+  if (most > LEAF_BYTES_MAX) return Math.max(most, bytesNow(state, key));
+  const past = pastAt(state, { key, modRevision });
+  return past !== null && modRevision < past.until ? byKey.bytesOf(past.kv) : bytesNow(state, key);
 }
 
 /** The approximate size of a range's keys and values, O(log n). It is too small by at most `LEAF_BYTES_MAX`. */
