@@ -10,12 +10,12 @@ const workplace = new Workplace();
 afterAll(() => workplace.remove());
 
 /** A member that lists only itself. */
-async function memberOf(clusterId: string): Promise<string> {
+async function memberOf(clusterId: string, leader = "10"): Promise<string> {
   const header = { cluster_id: clusterId, member_id: "10", revision: "1", raft_term: "2" };
   const own = { ID: "10", name: "a", peerURLs: [], isLearner: false };
   const stub = await startStub({
     MemberList: (): object => ({ header, members: [{ ...own, clientURLs: [`http://${stub.endpoint}`] }] }),
-    Status: () => ({ header, version: "3.4.0", leader: "10", raftAppliedIndex: "5" }),
+    Status: () => ({ header, version: "3.4.0", leader, raftAppliedIndex: "5" }),
   });
   onTestFinished(() => stub.stop());
   return stub.endpoint;
@@ -50,6 +50,12 @@ test("status does not wait for further endpoints that can't be reached", async (
   const [silent, [closed = 0]] = [await silentPort(), await freePorts(1)];
   const unreachable = [`127.0.0.1:${closed}`, `127.0.0.1:${silent}`, `https://127.0.0.1:${silent}`];
   expect(await status(await memberOf("1"), ...unreachable)).toMatchObject({ code: EXIT.ok, stderr: "" });
+});
+
+test("nor does member list after one without a leader, once another one has answered", async () => {
+  const endpoints = [await memberOf("1", "0"), `https://127.0.0.1:${await silentPort()}`, await memberOf("1")];
+  const listed = await workplace.quorate("member", "list", "--dial-timeout", "1h", "--endpoints", endpoints.join(","));
+  expect(listed).toMatchObject({ code: EXIT.ok, stderr: "" });
 });
 
 test("other commands end too while an attempt to connect goes on, whether they succeed or fail", async () => {
