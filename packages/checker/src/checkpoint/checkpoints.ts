@@ -121,8 +121,8 @@ export class Checkpoints {
 
   #write(now: number): void {
     const { arrays, ...search } = this.#explorer.save();
-    // The last level is not expanded yet, and the one before it only in part.
-    const samplePaths = samplePathsOf(this.#system, this.#explorer.depth - 2, this.#explorer.distinct);
+    // The present level may be expanded only in part.
+    const samplePaths = samplePathsOf(this.#system, this.#explorer.depth - 1, this.#explorer.distinct);
     const head: Head = {
       format: FORMAT,
       identity: this.#place.identity,

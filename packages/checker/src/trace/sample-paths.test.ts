@@ -46,6 +46,12 @@ test("a checkpoint is refused by a copy of the spec that numbers values in anoth
   expect(await run(subject, { checkpoint })).toMatchObject({ verdict: "violated" });
 });
 
+test("so is one of only three levels", async () => {
+  const checkpoint = checkpointPlace();
+  await run(numberedWords(), { checkpoint, depthMax: 3 });
+  await expect(run(numberedWords(), { checkpoint })).rejects.toThrow("can't be continued");
+});
+
 test("paths expand no state beyond the levels, or beyond the constraint", () => {
   const expanded = (levels: number, constraint: () => boolean): readonly number[] => {
     const lengths = new Set<number>();
@@ -61,9 +67,16 @@ test("paths expand no state beyond the levels, or beyond the constraint", () => 
 
 test("paths differ from each other, and are few beside the search", () => {
   const within = (distinct: number) => samplePathsOf(systemOf(numberedWords()), 9, distinct);
-  expect([60, 400].map((distinct) => within(distinct).map(({ length }) => length))).toEqual([[3], [10, 10]]);
-  expect(within(1e9)).toHaveLength(30);
+  expect([60, 1_000, 1e9].map((distinct) => within(distinct).length)).toEqual([3, 5, 30]);
   expect(new Set(within(1e9).map(String)).size).toBeGreaterThan(20);
+});
+
+test("a path of a deep search has at most 300 states", () => {
+  const counter = model(
+    { n: value<number>(0) },
+    { actions: (action) => ({ count: action(({ n }) => ({ n: n + 1 })) }) },
+  );
+  expect(samplePathsOf(systemOf(counter), 5_000, 5_000).map(({ length }) => length)).toEqual([300]);
 });
 
 test("copies of a pure spec agree, whatever each has computed before", async () => {
@@ -89,11 +102,18 @@ test("paths between the states of a search change nothing that it finds", async 
       const explorer = new Explorer(system, {}, true);
       while (!explorer.done && explorer.distinct < 200) {
         explorer.advance(7);
-        if (samples && !explorer.done) samplePathsOf(system, explorer.depth - 2, 200);
+        if (samples && !explorer.done) samplePathsOf(system, explorer.depth - 1, 200);
         if (explorer.isPaused) explorer.resume(Number.POSITIVE_INFINITY);
       }
       const { ending, distinct, generated, depth, quiescent } = explorer;
-      return { distinct, generated, depth, quiescent, ending: ending?.type };
+      return {
+        distinct,
+        generated,
+        depth,
+        quiescent,
+        ending: ending?.type,
+        latest: ending === null && explorer.latest,
+      };
     });
     expect(sampled).toEqual(plain);
   });

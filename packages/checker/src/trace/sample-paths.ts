@@ -19,19 +19,19 @@ export const SAMPLE_ADVICE: string =
   "A step may depend on nothing but its inputs: not on chance, the time, or a table that the spec fills as it runs, such as one of ids. " +
   "Put the values themselves into the state";
 
-/** No path is longer than this, or than a small part of the search. Another one is begun while all together are shorter. */
-const STATES_MAX = 300;
+/** Another path is begun while all together are a small part of the search, within these bounds. No path is longer than the upper one. */
+const [STATES_MIN, STATES_MAX] = [30, 300];
 const SEARCHED_A_STATE = 20;
 
 /**
  * Paths through the first `levels` of a search with so many states. It has expanded those, so the paths take no step that it has not
- * taken. Call it between the expansions of two states, since it moves the system.
+ * taken. Call it between the expansions of two states.
  */
 export function samplePathsOf(system: System, levels: number, distinct: number): SamplePaths {
-  const statesMax = Math.min(STATES_MAX, distinct / SEARCHED_A_STATE);
+  const statesMax = Math.min(STATES_MAX, Math.max(STATES_MIN, distinct / SEARCHED_A_STATE));
   const paths: (readonly number[])[] = [];
   for (let states = 0; states < statesMax && levels > 0;) {
-    const path = pathOf(system, paths.length, Math.min(1 + levels, statesMax));
+    const path = pathOf(system, paths.length, Math.min(1 + levels, STATES_MAX));
     paths.push(path);
     states += path.length;
   }
@@ -51,12 +51,15 @@ export function areAlike(one: SamplePaths, other: SamplePaths): boolean {
 
 function pathOf(system: System, number: number, statesMax: number): readonly number[] {
   const sums: number[] = [];
+  // Reports describe the state that the search has expanded last.
+  const { words, at, length } = system.from;
   for (let state: Successor | null = null; sums.length < statesMax;) {
     const choices = successorsIfAny(system, state);
     sums.push(choices.reduce((sum, { lo }) => (sum + lo) | 0, 0));
     state = chosen(choices, scrambled(scrambled(number + 1) + sums.length));
     if (state === null || !isWithinConstraint(system, state)) break;
   }
+  move(system.from, { words, at, length });
   return sums;
 }
 
