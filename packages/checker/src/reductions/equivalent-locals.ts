@@ -22,8 +22,11 @@ import { FAILS, NO_REACTION, Reactions } from "./reactions.ts";
 /** Finding the classes may take so many calls of protocols' functions. */
 const CALLS_MAX = 100_000;
 
-/** Dividing a node's classes may look at so many local states and reactions. A counter needs a round for each of its values. */
-const LOOKS_MAX = 500_000;
+/**
+ * Dividing a node's classes may take so many rounds, and more until it has looked at so many local states and reactions. A counter needs a
+ * round for each of its values.
+ */
+const [ROUNDS_MIN, LOOKS_MAX] = [64, 500_000];
 
 /** In place of the next local state, if a function fails: with the present one, a class of its own. */
 const FAILED = -(2 ** 30);
@@ -127,7 +130,7 @@ export class EquivalentLocals {
     const reactions = this.#reactionsAt(node);
     let classes = numbered(table.values.map((local, id) => this.#firstClassOf(node, local, id)));
     const looksInRound = reactions.reduce((sum, own) => sum + 1 + own.length, 0);
-    for (let [size, looks] = [0, 0]; looks <= LOOKS_MAX; looks += looksInRound) {
+    for (let [size, rounds] = [0, 0]; rounds < Math.max(ROUNDS_MIN, LOOKS_MAX / looksInRound); rounds++) {
       const marks = new Tuples();
       classes = numbered(reactions.map((own, local) => markOf(classes[local] as number, own, classes, marks)));
       const divided = new Set(classes).size;

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { randomPlain } from "../testing/random-plain.ts";
-import { isEqual } from "../values/equal.ts";
+import { encode } from "../values/encode.ts";
 import { differences } from "./differences.ts";
 
 const message = (n: number): { from: string; to: string; message: { type: string; n: number } } => ({
@@ -14,7 +14,8 @@ test("there are none if and only if the values are equal", async () => {
   await fc.assert(
     fc.property(randomPlain, randomPlain, (before, after) => {
       return (
-        differences(before, before).length === 0 && (differences(before, after).length === 0) === isEqual(before, after)
+        differences(before, before).length === 0 &&
+        (differences(before, after).length === 0) === (encode(before) === encode(after))
       );
     }),
   );
