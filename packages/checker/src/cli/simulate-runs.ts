@@ -102,6 +102,6 @@ function progressText({ runs, steps, distinct, seconds, shortenedTo }: Simulatio
   const work =
     shortenedTo === undefined
       ? `${count(runs)} runs, ${count(steps)} steps, ${count(distinct)} distinct`
-      : `shortening a counterexample, ${count(shortenedTo)} steps so far`;
+      : `shortening a trace of ${count(shortenedTo)} steps`;
   return `${work}, ${seconds.toFixed(0)} s`;
 }
