@@ -36,7 +36,7 @@ export async function compareCommand(words: readonly string[], options: CompareO
     return EXIT.ok;
   }
   const console = openConsole(false);
-  const text = { colors: console.colors, width: Math.min(process.stdout.columns ?? WIDTH_WITHOUT_TERMINAL, WIDTH_MAX) };
+  const text = { colors: console.colors, width: Math.min(process.stdout.columns || WIDTH_WITHOUT_TERMINAL, WIDTH_MAX) };
   for (const line of introduction(text)) console.report(line);
   for (const { scenario, outcomes } of results) {
     console.report("");

@@ -24,6 +24,11 @@ export interface Console {
   clearProgress(): void;
 }
 
+/** A line that does not wrap. A terminal without a window, as under `script`, has 0 columns. */
+export function fitted(line: string, columns: number): string {
+  return columns > 0 ? line.slice(0, columns - 1) : line;
+}
+
 /** @param machine whether a program reads standard output, so that reports go to standard error too */
 export function openConsole(machine: boolean): Console {
   const reports = machine ? stderr : stdout;
@@ -41,7 +46,7 @@ export function openConsole(machine: boolean): Console {
     const now = performance.now();
     if (now - drawn < (live ? LIVE_INTERVAL_MS : LINE_INTERVAL_MS)) return;
     drawn = now;
-    stderr.write(live ? `\r\u001b[K${line.slice(0, stderr.columns - 1)}` : `${line}\n`);
+    stderr.write(live ? `\r\u001b[K${fitted(line, stderr.columns)}` : `${line}\n`);
     isDrawn = live;
   };
   return {
