@@ -4,10 +4,12 @@ import { Page } from "../pages/page.ts";
 import { byVersion } from "./orders.ts";
 import { range } from "./range.ts";
 import { reachOf } from "./reach.ts";
+import { SLICE_KEYS } from "./slices.ts";
 import { del, get, put, txn } from "./testing/requests.ts";
-import { after, run } from "./testing/run.ts";
+import { after, errorOf, run } from "./testing/run.ts";
 import { LEAF_BYTES_MAX } from "./tree/node.ts";
 import { removeAll } from "./tree/remove-all.ts";
+import { keyAt } from "./versions.ts";
 
 const LARGE = "v".repeat(1_000_000);
 
@@ -81,4 +83,32 @@ test("no large value is read to judge reads at old revisions, to miss a key besi
   ]);
   expect(removeAll(byVersion, state.history, [{ key: "a", modRevision: 2 }]).count).toBe(2);
   expect(reads.mock.contexts.filter((page) => page instanceof Page && page.bytes > LARGE.length)).toEqual([]);
+});
+
+test("no version of a single key is larger than its estimate, also while a deletion is unfinished", async () => {
+  const key = fc.constantFrom("a", "b", "c");
+  const value = fc.constantFrom("v".repeat(1_000), "v".repeat(LEAF_BYTES_MAX), LARGE);
+  const many = txn(Array.from({ length: SLICE_KEYS + 1 }, (_, at) => put(`d${at}`, "v")));
+  const write = fc.oneof(
+    { weight: 4, arbitrary: fc.tuple(key, value).map(([of, its]) => put(of, its)) },
+    { weight: 1, arbitrary: key.map((of) => del(of)) },
+  );
+  const property = fc.property(fc.array(write, { minLength: 4 }), fc.boolean(), (writes, deletesAll) => {
+    const state = after(...writes, ...(deletesAll ? [many, del("a", "z")] : []));
+    for (let revision = 1; revision <= state.revision; revision++) {
+      for (const of of ["a", "b", "c"]) {
+        const bytes = keyAt(state, of, revision)?.value.length ?? 0;
+        expect(reachOf(state, get(of, "", { revision }))).toBeGreaterThanOrEqual(bytes);
+      }
+    }
+  });
+  await fc.assert(property, { numRuns: 60 });
+});
+
+test("a transaction finds a missing key without reading the large values of its other puts", () => {
+  const state = after(put("a", LARGE), put("c", LARGE));
+  const reads = vi.spyOn(Page.prototype, "parts", "get");
+  onTestFinished(() => reads.mockRestore());
+  expect(errorOf(state, txn(["a", "c", "e"].map((key) => put(key, "", { ignoreValue: true }))))).toBe("keyNotFound");
+  expect(reads).not.toHaveBeenCalled();
 });

@@ -8,7 +8,7 @@ import { isFiltered, isLimitedFirst, needsValue, orderOf, wantsAll } from "./ran
 import { treesOf, VERSION_BYTES_MAX } from "./segments/segments.ts";
 import { SLICE_KEYS } from "./slices.ts";
 import type { StoreState } from "./state.ts";
-import { LEAF_BYTES_MAX } from "./tree/node.ts";
+import { LEAF_BYTES_MAX, onlyKeyOf } from "./tree/node.ts";
 import type { Order, Tree } from "./tree/node.ts";
 import { bytesAt, bytesBefore, bytesOfFirst, bytesOfLeaf, leafFor, rank } from "./tree/read.ts";
 import { sampledSum } from "./tree/sample.ts";
@@ -146,7 +146,7 @@ function bytesNow({ current }: StoreState, key: Bytes): number {
 /** The same at an old revision. A large version that may be the right one counts, since only reading it would tell. */
 function bytesThen(state: StoreState, key: Bytes, modRevision: number): number {
   const leaf = leafFor(byVersion, state.history, { key, modRevision });
-  let most = leaf.count === 1 && leaf.firsts[0]?.key === key ? leaf.bytes : 0;
+  let most = onlyKeyOf(leaf)?.key === key ? leaf.bytes : 0;
   for (const { keys } of state.deletions) most = Math.max(most, bytesAt(byKey, keys, key) ?? 0);
   if (most > LEAF_BYTES_MAX) return Math.max(most, bytesNow(state, key));
   const past = pastAt(state, { key, modRevision });

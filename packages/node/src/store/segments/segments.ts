@@ -5,7 +5,7 @@
 
 import { byVersion, isVersionAt } from "../orders.ts";
 import type { Past, VersionKey, Versions } from "../orders.ts";
-import { EMPTY, LEAF_BYTES_MAX } from "../tree/node.ts";
+import { EMPTY, LEAF_BYTES_MAX, onlyKeyOf } from "../tree/node.ts";
 import { floor, leafFor } from "../tree/read.ts";
 import { put } from "../tree/write.ts";
 import { hashOfKey, mayHave } from "./key-filter.ts";
@@ -63,8 +63,8 @@ export function replacedAt({ closed, open }: Segments, wanted: VersionKey): Past
 /** The version of a key at a revision, if this tree has it. */
 export function versionIn(versions: Versions, wanted: VersionKey): Past | null {
   const leaf = leafFor(byVersion, versions, wanted);
-  // That of another key may be large, and is not read.
-  if (leaf.count === 1 && leaf.firsts[0]?.key !== wanted.key) return null;
+  const only = onlyKeyOf(leaf);
+  if (only !== null && only.key !== wanted.key) return null;
   const past = floor(byVersion, leaf, wanted);
   return past !== null && isVersionAt(past, wanted) ? past : null;
 }

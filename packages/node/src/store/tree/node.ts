@@ -68,6 +68,11 @@ export function itemAt<T>(items: readonly T[], at: number): T {
   return item;
 }
 
+/** The key of a leaf with one entry, and otherwise null. Each large entry has such a leaf, which need not be read for its key. */
+export function onlyKeyOf<T, K>({ count, firsts }: Leaf<T, K>): K | null {
+  return count === 1 ? itemAt(firsts, 0) : null;
+}
+
 /** The same as `runs.flat`, which takes twenty times as long. */
 export function entriesIn<T>(runs: Runs<T>): readonly T[] {
   const entries: T[] = [];

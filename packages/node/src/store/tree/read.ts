@@ -3,7 +3,7 @@
 import { isDecoded } from "../../codec.ts";
 import { Page, partAt, runAt } from "../../pages/page.ts";
 import type { Part, Runs } from "../../pages/page.ts";
-import { entryAt, itemAt, partsIn } from "./node.ts";
+import { entryAt, itemAt, onlyKeyOf, partsIn } from "./node.ts";
 import type { Leaf, Order, Tree } from "./node.ts";
 
 /**
@@ -15,16 +15,17 @@ const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 /** The entry with this key, or null. */
 export function find<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): T | null {
   const leaf = leafFor(order, tree, key);
-  // The neighbour of a missing key may be large, and is not read.
-  if (leaf.count === 1 && order.compare(itemAt(leaf.firsts, 0), key) !== 0) return null;
+  const only = onlyKeyOf(leaf);
+  if (only !== null && order.compare(only, key) !== 0) return null;
   const entry = floor(order, leaf, key);
   return entry !== null && order.compare(order.keyOf(entry), key) === 0 ? entry : null;
 }
 
-/** The size of the entry with this key, or null if there is none. A large entry is not read, since it has a leaf of its own. */
+/** The size of the entry with this key, or null if there is none. A large entry is not read for that. */
 export function bytesAt<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): number | null {
   const leaf = leafFor(order, tree, key);
-  if (leaf.count === 1) return order.compare(itemAt(leaf.firsts, 0), key) === 0 ? leaf.bytes : null;
+  const only = onlyKeyOf(leaf);
+  if (only !== null) return order.compare(only, key) === 0 ? leaf.bytes : null;
   const entry = find(order, leaf, key);
   return entry === null ? null : order.bytesOf(entry);
 }
@@ -48,7 +49,8 @@ export function rank<T, K>(order: Order<T, K>, tree: Tree<T, K>, key: K): number
     for (let left = 0; left < at; left++) before += itemAt(node.children, left).count;
     node = itemAt(node.children, at);
   }
-  if (node.count === 1) return order.compare(itemAt(node.firsts, 0), key) < 0 ? before + 1 : before;
+  const only = onlyKeyOf(node);
+  if (only !== null) return order.compare(only, key) < 0 ? before + 1 : before;
   const parts = partsIn(node);
   const at = partOf(order, node.firsts, key);
   for (let left = 0; left < at; left++) before += itemAt(parts, left).length;

@@ -2,7 +2,7 @@
 
 import { isDecoded } from "../../codec.ts";
 import type { Part } from "../../pages/page.ts";
-import { firstKey, innerOf, isSmall, itemAt, leafAfter, merged, partsIn } from "./node.ts";
+import { firstKey, innerOf, isSmall, itemAt, leafAfter, merged, onlyKeyOf, partsIn } from "./node.ts";
 import type { Inner, Leaf, Order, Tree } from "./node.ts";
 import { endBefore, positionOf } from "./read.ts";
 import { rootOf } from "./write.ts";
@@ -52,8 +52,8 @@ function pushMerged<T, K>(order: Order<T, K>, nodes: Tree<T, K>[], node: Tree<T,
 }
 
 function removeAllInLeaf<T, K>(order: Order<T, K>, leaf: Leaf<T, K>, keys: readonly K[]): Leaf<T, K> | null {
-  // A large entry is not read for this.
-  if (leaf.count === 1) return keys.some((key) => order.compare(itemAt(leaf.firsts, 0), key) === 0) ? null : leaf;
+  const only = onlyKeyOf(leaf);
+  if (only !== null) return keys.some((key) => order.compare(only, key) === 0) ? null : leaf;
   const left = { firsts: [] as K[], parts: [] as Part<T>[], count: 0, bytes: leaf.bytes };
   const onRemoved = (entry: T): void => {
     left.bytes -= order.bytesOf(entry);
