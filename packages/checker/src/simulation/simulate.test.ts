@@ -1,12 +1,13 @@
 import { nodeId } from "@quorate/core";
 import type { Protocol, Signature } from "@quorate/core";
 import * as fc from "fast-check";
-import { expect, test, vi } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { cluster } from "../cluster/cluster.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 import { VisitedSet } from "../engine/visited-set.ts";
 import { model, value } from "../model/model.ts";
 import type { Model } from "../model/model.ts";
+import { ModelSystem } from "../model/system.ts";
 import { run, SubjectError } from "../run.ts";
 import { systemOf } from "../subject.ts";
 import { countingCluster } from "../testing/counting.ts";
@@ -231,4 +232,20 @@ test("progress tells how short a trace has become", async () => {
     lengths.push(now.shortenedTo),
   );
   expect([lengths[0], lengths.at(-1)]).toEqual([undefined, 5]);
+});
+
+test("the long trace of a reached property is only computed once a step is read", async () => {
+  const subject = model(
+    { n: value<number>(0) },
+    {
+      actions: (action) => ({ count: action(({ n }) => ({ n: n + 1 })) }),
+      sometimes: { isFar: ({ n }) => n === 1_200 },
+    },
+  );
+  const describeState = vi.spyOn(ModelSystem.prototype, "describeState");
+  onTestFinished(() => describeState.mockRestore());
+  const { properties } = await simulate(subject, { runsMax: 1, stepsMax: 1_300 });
+  const trace = properties.find(({ name }) => name === "isFar")?.trace;
+  expect([trace?.length, describeState.mock.calls.length]).toEqual([1_201, 0]);
+  expect(trace?.at(-1)?.state).toEqual({ n: 1_200 });
 });

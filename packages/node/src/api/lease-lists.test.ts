@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { put } from "../store/testing/requests.ts";
+import { del, put } from "../store/testing/requests.ts";
 import { whole } from "../store/index.ts";
 import { encoder } from "./codec.ts";
 import { leaseIdToInt64 } from "./int64.ts";
@@ -34,4 +34,18 @@ test("so are the keys of a lease", () => {
   expect(pieces).toHaveLength(4);
   const encode = encoder<LeaseTimeToLiveResponse>("etcdserverpb.LeaseTimeToLiveResponse");
   expect(Buffer.concat(pieces).equals(encode({ ...life, keys: keys.map((key) => Buffer.from(key)) }))).toBe(true);
+});
+
+test("keys that have just been deleted are left out, with pauses among them", () => {
+  const backend = new TestBackend();
+  const keys = [...Array.from({ length: 1_200 }, (_, at) => `key ${at}`), "left"];
+  const puts = keys.map((key) => put(key, "", { lease: "7" }));
+  backend.apply([{ type: "leaseGrant", id: "7", ttl: 100 }, ...puts, del("key", "kez")]);
+  const life = { header: { revision: 7 }, ID: leaseIdToInt64("7"), TTL: 50, grantedTTL: 100, keys: [] };
+  expect([...leaseWithKeys(backend.store(), "7", life)]).toHaveLength(2);
+  const expected = encoder<LeaseTimeToLiveResponse>("etcdserverpb.LeaseTimeToLiveResponse")({
+    ...life,
+    keys: [Buffer.from("left")],
+  });
+  expect(Buffer.concat(whole(leaseWithKeys(backend.store(), "7", life))).equals(expected)).toBe(true);
 });
